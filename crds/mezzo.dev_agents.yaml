@@ -34,11 +34,11 @@ spec:
           jsonPath: .spec.freeze
         - name: Capacity CPU
           type: string
-          description: CPUs that Mezzo may offer on this agent.
+          description: CPUs that Mezzo may offer on this node.
           jsonPath: .status.capacity.cpus
         - name: Capacity Mem
           type: string
-          description: Memory that Mezzo may offer on this agent.
+          description: Memory that Mezzo may offer on this node.
           jsonPath: .status.capacity.mem
         - name: Allocated CPU
           type: string
@@ -581,7 +581,7 @@ spec:
                     - observedAt
                   properties:
                     cpuMillis:
-                      description: Idle milli-CPUs. spec.overcommit limits how many of them are lent.
+                      description: Idle milli-CPUs. spec.overcommit limits how many of them are offered.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
@@ -603,7 +603,7 @@ spec:
                     limitsBorrowers:
                       description: >-
                         True while the node's actuator can throttle revocable Pods. Otherwise Mezzo's own
-                        revocable tasks start there with a CPU limit of what they borrow.
+                        revocable tasks start there with a CPU limit of the idle CPU that they request.
                       type: boolean
                 revocablePublished:
                   description: >-

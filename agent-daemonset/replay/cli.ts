@@ -13,7 +13,7 @@ const NAMES = Object.keys(POLICIES) as PolicyName[];
 const USAGE = `usage: npm run sim:oversubscription -- --trace FILE --cpus N [--policy ${NAMES.join('|')}] [--json]
        [--unit ${UNITS.join('|')}] [--dates ${DATE_ORDERS.join('|')}]
 
-Replays the CPU use of the Pods of one node, and prints how much of their unused CPU would have been lent, and how often they then
+Replays the CPU use of the Pods of one node, and prints how much of their unused CPU would have been offered, and how often they then
 needed it. FILE is CSV with a header: time, pod, usage, and request if known; or time and one column per Pod.
 Without --policy all policies are compared. Without --unit and --dates, the unit of plain figures and the order of 01/02/2026 are guessed.
 FILE may have ${LIMITS.bytes / 2 ** 20} MiB, ${LIMITS.lines} lines and ${LIMITS.values} values; - is the standard input.`;

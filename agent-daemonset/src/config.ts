@@ -235,7 +235,7 @@ function conflictIn(flags: Values): string | undefined {
     return '--lend-memory needs --lending-file: only the actuator can reclaim memory';
   const advertised = flags.executorAdvertise ?? flags.executorHost;
   if (servesExecutors && !isReachable(advertised))
-    return `--executor-advertise must be the host, or host:port, at which Pods of this node reach the agent, not "${advertised}"`;
+    return `--executor-advertise must be the host, or host:port, at which Pods of this node reach the node agent, not "${advertised}"`;
   return undefined;
 }
 

@@ -50,7 +50,7 @@ async function runAgent(config: AgentConfig): Promise<number> {
   const server = await startAgentServer(agent, httpPort, scrapers ? 'nobody' : 'thisMachine');
   const secure = scrapers && (await startScrapersServer(agent, { ...scrapers, clock, log }));
   const optionalServers = await startOptionalServers(config, agent, { clock, log }, stop.signal);
-  log.info('agent started', {
+  log.info('node agent started', {
     node: config.node,
     httpPort: server.port,
     ...(optionalServers?.mesos === undefined ? {} : { mesosPort: optionalServers.mesos.port }),

@@ -292,12 +292,12 @@ describe('NodeAgent', () => {
     scene.files.remove('/sys/fs/cgroup/kubepods.slice');
     await scene.clock.advance(40_000);
     expect(scene.status.revocable?.cpuMillis).toBe(0);
-    expect(scene.log.messages('warn')).toEqual(['nothing is lent']);
+    expect(scene.log.messages('warn')).toEqual(['no idle CPU is offered']);
     const sent = scene.reports.length;
     await scene.clock.advance(20_000);
     expect(scene.reports).toHaveLength(sent);
     await scene.live(1, 100);
-    expect(scene.log.messages('info')).toContain('idle CPU may be lent');
+    expect(scene.log.messages('info')).toContain('idle CPU may be offered');
     scene.stop.abort();
   });
 

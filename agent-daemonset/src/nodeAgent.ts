@@ -243,7 +243,7 @@ export class NodeAgent implements AgentViews {
     if (reason === this.#notLending) return;
     this.#notLending = reason;
     const detail = sample?.pods.kind === 'absent' && { detail: sample.pods.reason };
-    if (reason === undefined) this.#options.log.info('idle CPU may be lent');
-    else this.#options.log.warn('nothing is lent', { reason, ...detail });
+    if (reason === undefined) this.#options.log.info('idle CPU may be offered');
+    else this.#options.log.warn('no idle CPU is offered', { reason, ...detail });
   }
 }

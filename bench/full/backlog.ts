@@ -25,7 +25,7 @@ const OBSTACLES: readonly Obstacle[] = [
   // The victims of an agent are not enough.
   {
     spec: (team, index) => jobSpec(team, LARGEST_AGENT_CPUS - index / 1000),
-    reason: /none of \d+ agents fits/,
+    reason: /none of \d+ nodes fits/,
   },
 ];
 

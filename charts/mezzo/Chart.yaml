@@ -29,10 +29,10 @@ annotations:
     - {kind: Role, version: v1alpha1, name: roles.mezzo.dev, displayName: Role, description: A place in the tree of roles that share the cluster}
     - {kind: Quota, version: v1alpha1, name: quotas.mezzo.dev, displayName: Quota, description: Guarantees and limits of a role}
     - {kind: Pool, version: v1alpha1, name: pools.mezzo.dev, displayName: Pool, description: A kind of node with its own fair shares and quotas}
-    - {kind: Reservation, version: v1alpha1, name: reservations.mezzo.dev, displayName: Reservation, description: Resources of chosen agents kept for a role}
+    - {kind: Reservation, version: v1alpha1, name: reservations.mezzo.dev, displayName: Reservation, description: Resources of chosen nodes kept for a role}
     - {kind: ServiceJob, version: v1alpha1, name: servicejobs.mezzo.dev, displayName: ServiceJob, description: Keeps N instances of a task running}
     - {kind: CronJob, version: v1alpha1, name: cronjobs.mezzo.dev, displayName: CronJob, description: Starts an AdhocJob on a schedule}
     - {kind: AdhocJob, version: v1alpha1, name: adhocjobs.mezzo.dev, displayName: AdhocJob, description: Runs tasks to completion}
     - {kind: Framework, version: v1alpha1, name: frameworks.mezzo.dev, displayName: Framework, description: A scheduler that receives offers over the v1 scheduler API}
     - {kind: Agent, version: v1alpha1, name: agents.mezzo.dev, displayName: Agent, description: A node as Mezzo sees it}
-    - {kind: MaintenanceWindow, version: v1alpha1, name: maintenancewindows.mezzo.dev, displayName: MaintenanceWindow, description: When agents are frozen or drained}
+    - {kind: MaintenanceWindow, version: v1alpha1, name: maintenancewindows.mezzo.dev, displayName: MaintenanceWindow, description: When nodes are frozen or drained}

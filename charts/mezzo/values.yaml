@@ -70,7 +70,7 @@ operator:
   runnerVolume: copy
   # Default namespace of framework tasks.
   frameworkNamespace: default
-  # Audience of the bearer tokens of frameworks and agents. Tokens for the API server itself are refused.
+  # Audience of the bearer tokens of frameworks and node agents. Tokens for the API server itself are refused.
   audience: mezzo
   # Secret in the release's namespace with one key per principal, its value the password: lets old frameworks log in
   # with HTTP Basic.
@@ -101,9 +101,9 @@ operator:
     afterSeconds: 30
     # How long a task runs before it can be reclaimed.
     minRunSeconds: 300
-    # If set, past use lowers a role's weight, and use of this age counts half: 86400 is a day. From 60 to 7776000.
+    # If set, usage history lowers a role's weight, and use of this age counts half: 86400 is a day. From 60 to 7776000.
     halfLifeSeconds: null
-    # Whether tasks move to other agents if that lets a waiting task start. `mezzo what-if` then lists the moves for a job.
+    # Whether tasks move to other nodes if that lets a waiting task start. `mezzo what-if` then lists the moves for a job.
     move: false
   # PriorityClass of the Pods of each tier, by which kube-scheduler and kubelets choose which Pods to evict. A class named here
   # must exist. Tasks get it when they start.
@@ -122,9 +122,9 @@ operator:
   # More volumes of the Pod, and their mounts in its container.
   extraVolumes: []
   extraVolumeMounts: []
-  # Measured: 180 MB without tasks. 10,000 tasks on 500 agents, with 10 replaced per second: up to 450 MB and 0.7 cores.
+  # Measured: 180 MB without tasks. 10,000 tasks on 500 nodes, with 10 replaced per second: up to 450 MB and 0.7 cores.
   # With 100 replaced per second they need 510 MB or more and 1.2 cores, so request 640Mi then.
-  # 100,000 on 5,000 agents, with 100 replaced per second: about 1,400 MB and 1.2 cores.
+  # 100,000 on 5,000 nodes, with 100 replaced per second: about 1,400 MB and 1.2 cores.
   # The default memory suits up to 10,000 tasks; request 600m CPU if they change that often. 100,000 need 1500m and 2560Mi.
   # Node's heap limit follows the container: it is half of the memory limit. See docs/concepts/scale.md.
   resources:
@@ -143,7 +143,7 @@ operator:
   affinity: {}
   # Empty: spread over zones and nodes, as far as possible.
   topologySpreadConstraints: []
-  # Empty, here and for the other components: the chart's class, which ranks above all tenants. The operator then makes room for the Pod.
+  # Empty, here and for the other components: the chart's class, which ranks above all tenants. The operator then frees capacity for the Pod.
   priorityClassName: ""
   runtimeClassName: ""
   terminationGracePeriodSeconds: 30
@@ -229,10 +229,10 @@ agent:
   # The node agent: hardware inventory, usage of tasks, revocable capacity. Its Pods mount the node's /proc and /sys
   # read-only, which the Pod Security level `baseline` refuses: the release's namespace needs `privileged`.
   enabled: true
-  # Where the agent reports usage. Empty: the release's Service, https://<fullname>.<namespace>:<service.httpsPort>/agent/v1/report.
+  # Where the node agent reports usage. Empty: the release's Service, https://<fullname>.<namespace>:<service.httpsPort>/agent/v1/report.
   # May use variables of the Pod: https://$(HOST):8443/agent/v1/report with HOST from extraEnv.
   reportUrl: ""
-  # The agent finds the kubelet's --cgroup-root by the cgroup of its own Pod, and uses this only if that fails. May use $(MEZZO_NODE_NAME).
+  # The node agent finds the kubelet's --cgroup-root by the cgroup of its own Pod, and uses this only if that fails. May use $(MEZZO_NODE_NAME).
   cgroupRoot: /
   # debug, info, warn, error
   logLevel: info
@@ -253,7 +253,7 @@ agent:
   podAnnotations: {}
   podLabels: {}
   nodeSelector: {}
-  # Run the agent on every node whose tasks are to be measured.
+  # Run the node agent on every node whose tasks are to be measured.
   tolerations:
     - operator: Exists
   # Empty: avoid the nodes of Fargate and Virtual Kubelet.
@@ -272,15 +272,15 @@ agent:
   hostPods: /var/lib/kubelet/pods
   hostPodLogs: /var/log/pods
   actuator:
-    # Return lent CPU to its owners at once: a container beside the agent limits the CPU of revocable Pods, and asks the operator to
+    # Return idle CPU to its owners at once: a container beside the node agent limits the CPU of revocable Pods, and asks the operator to
     # evict one if that is not enough. Revocable Pods then keep their own CPU limits, and may burst. Without it, the CPU limit of
-    # each is what it borrowed. It runs as root without any capability, and can write only the cgroups of BestEffort and Burstable Pods.
+    # each is the idle CPU that it requested. It runs as root without any capability, and can write only the cgroups of BestEffort and Burstable Pods.
     enabled: false
     # Cgroup directory of BestEffort Pods, the same on every node. The default is for systemd and cgroup v2; with the cgroupfs driver it
     # is /sys/fs/cgroup/kubepods/besteffort, on cgroup v1 /sys/fs/cgroup/cpu/kubepods/besteffort. The directory of Burstable Pods
     # beside it is mounted too.
     hostCgroups: /sys/fs/cgroup/kubepods.slice/kubepods-besteffort.slice
-    # Lend memory too, on nodes whose Agent allows it (spec.overcommit.revocableMemory). A task that borrows memory is killed when its
+    # Offer idle memory too, on nodes whose Agent allows it (spec.overcommit.revocableMemory). A task that uses idle memory is killed when its
     # node runs short.
     lendMemory: false
     # Where SELinux is enforced (OpenShift), a type that may write cgroups, such as {type: spc_t}.
@@ -292,7 +292,7 @@ agent:
       limits: {memory: 128Mi}
   mesosApi:
     # Serve what old clients read from a Mesos agent: /state, /files/…, /monitor/statistics. Each caller sees its own tasks.
-    # The agent then runs as root with CAP_DAC_READ_SEARCH alone, to read the files of tasks; it can write nothing.
+    # The node agent then runs as root with CAP_DAC_READ_SEARCH alone, to read the files of tasks; it can write nothing.
     enabled: false
     port: 5051
     # Listen on the node's address too, where clients expect Mesos agents.
@@ -328,7 +328,7 @@ console:
   extraEnv: []
   extraVolumes: []
   extraVolumeMounts: []
-  # Estimated for 5,000 agents with 50,000 tasks.
+  # Estimated for 5,000 nodes with 50,000 tasks.
   resources:
     requests: {cpu: 50m, memory: 256Mi}
     limits: {memory: 768Mi}
@@ -346,12 +346,12 @@ tls:
   plainPort: true
   # Serve service.httpPort over TLS with a certificate of yours, and let the release's Pods call that port. No plain API is left
   # then. A standby redirects to the address of the leader's Pod: clients that follow must still check your certificate for the
-  # original name, as the agents do; for clients that cannot, run one replica.
+  # original name, as the node agents do; for clients that cannot, run one replica.
   enabled: false
   # Secret in the release's namespace with tls.crt and tls.key, for the name <fullname>.<namespace>. Changes take
   # effect at once. Empty: "<fullname>-tls", which certManager creates.
   secretName: ""
-  # Key of that Secret with the CA certificate that agents and `helm test` trust. Empty: the public CAs.
+  # Key of that Secret with the CA certificate that node agents and `helm test` trust. Empty: the public CAs.
   caKey: ca.crt
   certManager:
     # Let cert-manager create the Secret. Needs its CRDs.
@@ -379,7 +379,7 @@ service:
   labels: {}
 
 rbac:
-  # Create the RBAC roles and bindings of operator and agent.
+  # Create the RBAC roles and bindings of operator and node agent.
   create: true
   # Add the Mezzo kinds to the built-in view, edit and admin roles.
   aggregate: true
@@ -391,7 +391,7 @@ rbac:
     # Other users it may impersonate, such as those of HTTP Basic, and their groups; empty: none.
     users: []
     groups: []
-  # Let the operator delete the Node of an agent that does not answer. The call MARK_AGENT_GONE of the operator API needs this; its
+  # Let the operator delete the Node object of a node that does not answer. The call MARK_AGENT_GONE of the operator API needs this; its
   # caller must have the same permission. The admission policy allows it only for Nodes that are not Ready.
   markAgentGone: false
 
@@ -410,16 +410,16 @@ rbac:
 
 admissionPolicy:
   # ValidatingAdmissionPolicies that restrict the accounts of this release: the operator can create only task Pods without access
-  # to their node, in task namespaces, and evict only tasks and guests; an agent can write only the status of its own node. Another policy
+  # to their node, in task namespaces, and evict only tasks and managed Pods; a node agent can write only the status of its own node. Another policy
   # protects the fields that a framework sets about itself. Another allows a podTemplate, secrets and config maps in a job only if
   # its author may create Pods in the namespace, and a NodePort, a LoadBalancer or annotations only if they may create Services.
-  # Others let Mezzo change nothing in a guest but its release, and keep users from removing the gate or changing who pays.
+  # Others let Mezzo change nothing in a managed Pod but its admission, and keep users from removing the gate or changing who pays.
   enabled: true
   # Images, without a tag, whose init containers may add NET_ADMIN and NET_RAW in any task without hostNetwork, as a service mesh
   # does that has no CNI plugin: [docker.io/istio/proxyv2]. The author of a podTemplate can use such an image in this way too.
   meshImages: []
 
-# Pods that ask Karpenter or Cluster Autoscaler for nodes while tasks wait for room: docs/guide/node-autoscaling.md.
+# Pods that ask Karpenter or Cluster Autoscaler for nodes while tasks wait for capacity: docs/guide/node-autoscaling.md.
 placeholders:
   # null: only for managed Pods, which the gate would hide from an autoscaler. true: also for Mezzo's jobs, frameworks and unused
   # guarantees. false: none.
@@ -449,7 +449,7 @@ networkPolicy:
   apiClients: []
   # Who may scrape metrics. Empty: every Pod of the cluster.
   scrapers: []
-  # Ports of the API server that operator and agent call.
+  # Ports of the API server that operator and node agent call.
   apiServerPorts: [443, 6443]
 
 serviceMonitor:
@@ -478,7 +478,7 @@ prometheusRule:
   alerts: {}
 
 dashboard:
-  # Grafana dashboards of the cluster, its roles, pools, jobs and agents, as a ConfigMap for the Grafana sidecar.
+  # Grafana dashboards of the cluster, its roles, pools, jobs and nodes, as a ConfigMap for the Grafana sidecar.
   enabled: false
   labels: {grafana_dashboard: "1"}
   # Such as {grafana_folder: Mezzo}.

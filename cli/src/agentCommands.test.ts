@@ -16,7 +16,7 @@ test.each<[string, WindowObject, string]>([
   ['selects it by label', window({}, { phase: 'Active', agents: found }), 'draining'],
   ['only freezes', window({ mode: 'Freeze' }, { phase: 'Active', agents: found }), 'frozen'],
   ['is over', window({}, { phase: 'Done', agents: found }), 'active'],
-  ['applies to other agents', window({ agents: ['node-2'] }, { phase: 'Active' }), 'active'],
+  ['applies to other nodes', window({ agents: ['node-2'] }, { phase: 'Active' }), 'active'],
 ])('derives the state of an agent when a maintenance window %s', (_what, maintenance, state) => {
   const ready = { type: 'Ready', status: 'True', reason: 'AgentReady', message: '' };
   const agent = { kind: 'Agent', metadata: { name: 'node-1' }, status: { conditions: [ready] } };

@@ -112,7 +112,7 @@ const drainOf = (agent: string, now: Date, force: boolean) => ({
 
 async function findAgent(cluster: Cluster, name: string): Promise<AgentObject> {
   const [agent] = await cluster.find<AgentObject>(`${AGENTS}/${name}`);
-  if (agent === undefined) throw new Error(`there is no agent ${name}; mezzo agent list shows all`);
+  if (agent === undefined) throw new Error(`there is no node ${name}; mezzo agent list shows all`);
   return agent;
 }
 
@@ -148,7 +148,7 @@ export const AGENT_COMMANDS: readonly CommandEntry[] = [
       return {
         objects,
         columns: () => columns(objects, windows),
-        none: 'no agents',
+        none: 'no nodes',
         details: () => notesOf(objects, windows).map((note) => remark(note, style)),
       };
     }),

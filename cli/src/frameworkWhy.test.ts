@@ -65,10 +65,10 @@ beforeAll(async () => {
       needs: '1 revocable cpus',
       revocable: { cpus: '1' },
       since: 'noon',
-      summary: 'no node lends',
+      summary: 'no node offers',
     };
     const roles = [
-      { role: 'eng', why: 'nothing is free on 2 agents', waiting, notes: ['no room is made'] },
+      { role: 'eng', why: 'nothing is free on 2 nodes', waiting, notes: ['no capacity is freed'] },
       { role: 'ads', why: 'it suppressed the role' },
       { role: 'idle', why: 'it declined', waiting: [borrower] },
       { role: 'both', why: 'it declined', waiting: [borrower, ...waiting] },
@@ -107,19 +107,19 @@ afterAll(async () => {
 test.each([
   [
     'waits',
-    `role eng: nothing is free on 2 agents
+    `role eng: nothing is free on 2 nodes
   3 tasks of 2 cpus have waited since noon:
     none fits
     b borrows
-  no room is made
+  no capacity is freed
 role ads: it suppressed the role
 role idle:
   1 task of 1 revocable cpus has waited since noon:
-    no node lends
+    no node offers
   it declined
 role both: it declined
   1 task of 1 revocable cpus has waited since noon:
-    no node lends
+    no node offers
   3 tasks of 2 cpus have waited since noon:
     none fits
     b borrows

@@ -22,7 +22,7 @@ export type OnAnswer = (answer: Answer, format: Format) => void;
  */
 export function createProgram(onAnswer: OnAnswer): Command {
   const mezzo = new Command('mezzo')
-    .description('Jobs, roles and agents of a Mezzo cluster')
+    .description('Jobs, roles and nodes of a Mezzo cluster')
     .version(programVersion())
     .configureHelp({ showGlobalOptions: true })
     .exitOverride();

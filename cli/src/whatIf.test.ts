@@ -35,7 +35,7 @@ test.each<[string, WhatIfAnswer, readonly string[]]>([
   [
     'it preempts',
     answer({
-      why: 'the only agent does not fit',
+      why: 'the only node does not fit',
       preempts: {
         agent: 'node-1',
         afterSeconds: 60,
@@ -46,9 +46,9 @@ test.each<[string, WhatIfAnswer, readonly string[]]>([
     }),
     [
       'web: 0 of 3 instances would start now',
-      'it waits: the only agent does not fit',
+      'it waits: the only node does not fit',
       'to fit the next instance on node-1, once it has waited 60 s: these tasks would be stopped: lab/batch-0-0 of AdhocJob/lab/batch',
-      'in all, 3 instances would get room by stopping 4 tasks',
+      'in all, 3 instances would get capacity by stopping 4 tasks',
     ],
   ],
   [

@@ -13,9 +13,9 @@ export const AGENT_FAULTS = {
   AgentSuspect:
     'the node agent has stopped reporting, so the node may be down: running tasks are left alone, and no new tasks start until the node agent reports again or the node has stayed ready for 2 minutes',
   AwaitingDaemonSets:
-    'the node has just become usable: it is offered in a few seconds, so that the Pods of DaemonSets get their room first',
+    'the node has just become usable: it is offered in a few seconds, so that the Pods of DaemonSets get their capacity first',
   NodeAgentSilent:
-    'the node agent has not reported for 2 minutes, so usage is unknown and no revocable capacity is lent; free capacity is still offered. See the log of its Pod on this node',
+    'the node agent has not reported for 2 minutes, so usage is unknown and no idle CPU is offered; free capacity is still offered. See the log of its Pod on this node',
   UsageNotReported:
     'the node agent runs, but its usage reports have not arrived for 2 minutes, so usage is unknown; free capacity is still offered. If the node agent cannot measure, the condition Lending says why. Otherwise it cannot reach the operator: check your NetworkPolicies, agent.reportUrl, and the log of its Pod on this node',
   PodLimitReached: 'the node has reached its maximum number of Pods (status.allocatable.pods)',
@@ -25,12 +25,12 @@ export type AgentFault = keyof typeof AGENT_FAULTS;
 
 /** Messages that explain why no CPU is lent, with the remedy if something is wrong. */
 export const LENDING_FAULTS = {
-  Disabled: 'lending is disabled by spec.overcommit',
+  Disabled: 'oversubscription is disabled by spec.overcommit',
   NoNodeAgent:
     "no node agent has reported from the node; check its Pod on that node, and agent.enabled in the chart's values",
   ClockAhead: 'the clock of the node is more than 2 minutes ahead; synchronize it',
   NoRecentReport: 'the node agent has not reported for 2 minutes; see the log of its Pod',
-  NothingIdle: 'the node agent reports no CPU to lend; see its log',
+  NothingIdle: 'the node agent reports no idle CPU to offer; see its log',
   // The node agent reports the others, each as a `LendingLimit`.
   NoData: 'the node agent has just started',
   StaleData: 'the node agent cannot measure the usage of the node; see its log',
@@ -41,15 +41,16 @@ export const LENDING_FAULTS = {
   CgroupsUnreadable:
     'the node agent finds the cgroups of Pods, but cannot read their CPU or memory usage; enable the cgroup controllers cpu and memory on the node, and check that no security policy, such as SELinux, hides their files',
   MissedSample: 'the node agent has just missed a measurement',
-  WarmingUp: 'the node agent is warming up: it measures usage for a minute before lending CPU',
+  WarmingUp:
+    'the node agent is warming up: it measures usage for a minute before it offers idle CPU',
   Machine: 'the node is busy: all its CPU is in use or held back for load spikes',
   NewPods:
     'Pods have just started, and count with their whole request until their usage has been measured for a minute',
   Full: 'the node has no idle CPU; if that lasts for a minute, revocable Pods are evicted one at a time',
-  Ceiling: 'the node agent is configured to lend no CPU (--max-revocable-percent)',
-  Growth: 'CPU has just become idle; some will be lent if it stays idle',
+  Ceiling: 'the node agent is configured to offer no idle CPU (--max-revocable-percent)',
+  Growth: 'CPU has just become idle; some will be offered if it stays idle',
   Pressure: 'the node is under CPU pressure: a Pod is waiting for CPU',
-  Actuator: 'the actuator does not allow lending; see its log',
+  Actuator: 'the actuator does not allow oversubscription; see its log',
   NoActuator: "the actuator is not reporting; check the actuator container in the node agent's Pod",
   NoCgroups:
     "the actuator cannot find the cgroups of the revocable Pods; check agent.hostSys and agent.actuator.hostCgroups in the chart's values",

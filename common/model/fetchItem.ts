@@ -46,7 +46,7 @@ export function fetchItemOf(
 ): Result<FetchItem, FetchFault> {
   const fault = (field: FetchFault['field'], message: string) => refuse({ field, message });
   if (!URL.canParse(file.uri))
-    return fault('uri', "must be a URL; copying files of the agent's host is not supported");
+    return fault('uri', "must be a URL; copying files of the node's host is not supported");
   const url = new URL(file.uri);
   if (url.protocol !== 'http:' && url.protocol !== 'https:')
     return fault('uri', `'${url.protocol}' is not supported; use http or https`);

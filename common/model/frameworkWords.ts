@@ -9,7 +9,7 @@ const PHRASES = [
   // Mezzo derives these constraints: from a REQUEST's `agent_id`, and from the pool of an assumed task.
   [/ breaks the constraint on hostname/g, ' is not the requested one'],
   [/ break the constraint on hostname/g, ' are not the requested one'],
-  [/^Constraint on hostname/g, 'Not the requested agent'],
+  [/^Constraint on hostname/g, 'Not the requested node'],
   [/ breaks the constraint on mezzo\.dev\/pool/g, ' is in another pool'],
   [/ break the constraint on mezzo\.dev\/pool/g, ' are in other pools'],
 ] as const;

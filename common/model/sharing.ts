@@ -36,4 +36,4 @@ export const EVEN_WHEN_EMPTY = 'even when empty;';
 export const KEPT_FOR_ROLLBACK = 'capacity kept for rolling back these updates';
 
 /** A part of the reason of work whose limit is used by promises. */
-export const HELD_FOR_OTHERS = 'held for other waiting tasks';
+export const HELD_FOR_OTHERS = 'reserved for other waiting tasks';

@@ -70,7 +70,7 @@ export function describeAnswer(
   if (places.length > 0)
     lines.push(
       `on ${places.slice(0, MAX_AGENTS).join(', ')}` +
-        (places.length > MAX_AGENTS ? ` and ${places.length - MAX_AGENTS} other agents` : ''),
+        (places.length > MAX_AGENTS ? ` and ${places.length - MAX_AGENTS} other nodes` : ''),
     );
   if (why !== undefined) lines.push(`${started === 0 ? 'it waits' : 'the others wait'}: ${why}`);
   if (answer.moves !== undefined) lines.push(movesText(answer.moves, caller));
@@ -79,7 +79,7 @@ export function describeAnswer(
   const { instances = 0, victims = 0 } = preempts?.inAll ?? {};
   if (instances > 1)
     lines.push(
-      `in all, ${instances} instances would get room by stopping ${victims} ${victims === 1 ? 'task' : 'tasks'}`,
+      `in all, ${instances} instances would get capacity by stopping ${victims} ${victims === 1 ? 'task' : 'tasks'}`,
     );
   if (answer.unjudged !== undefined) lines.push(`not evaluated: ${answer.unjudged}`);
   if (answer.uncertain !== undefined)
@@ -118,7 +118,7 @@ function preemptionText(
     ...hiddenText(hiddenVictims, caller),
   ].join(', ');
   if (stopped === '' && offers === 0)
-    return `to fit the next instance on ${agent}${when}: it would take room that is held for another task`;
+    return `to fit the next instance on ${agent}${when}: it would take capacity that is reserved for another task`;
   return stopped === ''
     ? `to fit the next instance on ${agent}${when}: ${offers} offers to frameworks would be rescinded`
     : `to fit the next instance on ${agent}${when}: these tasks would be stopped: ${stopped}`;

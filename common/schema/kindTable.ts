@@ -210,12 +210,12 @@ export const KIND_TABLE = [
       text('Role', '.spec.role', 'Role the resources are reserved to.'),
       text('CPU', '.spec.resources.cpus', 'CPUs reserved on each node.'),
       text('Mem', '.spec.resources.mem', 'Memory reserved on each node.'),
-      count('Agents', '.status.wanted', 'Requested agents.'),
+      count('Agents', '.status.wanted', 'Requested nodes.'),
       count('Bound', '.status.boundCount', 'Nodes the reservation is bound on.'),
       ...amounts(
         'Allocated',
         '.status.allocated',
-        'allocated to tasks from the reservation, on all agents',
+        'allocated to tasks from the reservation, on all nodes',
       ),
       wide(text('Agent', '.spec.agent', 'The node that the reservation asks for.')),
       wide(text('Principal', '.spec.principal', 'Principal that created the reservation.')),
@@ -330,7 +330,7 @@ export const KIND_TABLE = [
     columns: [
       text('Mode', '.spec.mode', 'Shared with other Pods, or dedicated to Mezzo.'),
       flag('Frozen', '.spec.freeze', 'True while nothing new is placed here.'),
-      ...amounts('Capacity', '.status.capacity', 'that Mezzo may offer on this agent'),
+      ...amounts('Capacity', '.status.capacity', 'that Mezzo may offer on this node'),
       ...amounts('Allocated', '.status.allocated', 'allocated to tasks here'),
       count('Tasks', '.status.tasks', 'Live tasks here.'),
       wide(

@@ -1,4 +1,4 @@
-# Two more teams. Apply this once the Pods of shop.yaml run: three of these ten Pods find room.
+# Two more teams. Apply this once the Pods of shop.yaml run: three of these ten Pods find capacity.
 apiVersion: v1
 kind: Namespace
 metadata: {name: data}

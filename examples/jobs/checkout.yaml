@@ -1,4 +1,4 @@
-# Production finds room in a full cluster: instances of nightly.yaml stop for it, and start again when it is gone.
+# Production finds capacity in a full cluster: instances of nightly.yaml stop for it, and start again when it is gone.
 apiVersion: mezzo.dev/v1alpha1
 kind: Role
 metadata: {name: shop}

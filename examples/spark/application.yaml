@@ -26,7 +26,7 @@ data:
     spark.dynamicAllocation.minExecutors             2
     spark.dynamicAllocation.maxExecutors             6
 
-    # The driver starts only when there is also room for two executors. Spark adds 384Mi to their memory.
+    # The driver starts only when there is also capacity for two executors. Spark adds 384Mi to their memory.
     spark.kubernetes.driver.annotation.mezzo.dev/children        2
     spark.kubernetes.driver.annotation.mezzo.dev/child-requests  cpu=500m,memory=896Mi
 

@@ -2,6 +2,7 @@ import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
 import { differences } from './differences.ts';
+import { inTodaysWords } from './formerWords.ts';
 import { STORED_KINDS } from './storedCluster.ts';
 
 /** Simulated time after which every timeout of the operator has passed. */
@@ -33,7 +34,8 @@ interface WithConditions extends KubeObject {
 }
 
 /** Without its version, and with its conditions by type, since later versions add some. */
-function comparable({ metadata, status, ...rest }: WithConditions): object {
+function comparable({ metadata, status: stored, ...rest }: WithConditions): object {
+  const status = inTodaysWords(stored);
   const conditions = status?.conditions?.map((one) => [one.type, one] as const);
   return {
     ...rest,

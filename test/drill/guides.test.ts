@@ -125,7 +125,7 @@ test('the run of a page can stop at a heading and resume from there later', () =
   expect(() => read(['x', 'B'])).toThrow('nobody reads x from line 7 on');
 });
 
-const LACKS = 'none of 2 agents fits\n  (nearest: node-1, which lacks 550m cpus)';
+const LACKS = 'none of 2 nodes fits\n  (nearest: node-1, which lacks 550m cpus)';
 
 test.each<[string, string | undefined, Partial<Parameters<typeof faultOf>[0]>, string, number?]>([
   ['a command that fails has its exit code', 'exit code 1', {}, 'a', 1],
@@ -142,7 +142,7 @@ test.each<[string, string | undefined, Partial<Parameters<typeof faultOf>[0]>, s
     'amounts, spaces and capitals may differ from the page',
     undefined,
     { shows: [[LACKS], ['REASON']] },
-    'Reason:  None of 2 agents fits (nearest: node-2, which lacks 1 cpus)',
+    'Reason:  None of 2 nodes fits (nearest: node-2, which lacks 1 cpus)',
   ],
   ['sizes and ages may differ too', undefined, { shows: [['web 0 13s']] }, 'web 64Mi 2m3s'],
   ['one of two texts is enough', undefined, { shows: [['Lost', 'Killed']] }, 'Killed'],

@@ -410,7 +410,7 @@ realNodesSuite('jobs on real kubelets', () => {
       );
       for (const agent of magents) expect(agent.status.hardware?.cpu?.threads).toBeGreaterThan(0);
       await cluster.kubectl(['delete', 'sj', 'holder']);
-      await until('its room to be free', async () => (await podsOf('holder')).length === 0);
+      await until('its capacity to be free', async () => (await podsOf('holder')).length === 0);
     },
     4 * MINUTE,
   );

@@ -256,7 +256,7 @@ realNodesSuite('a local cluster', () => {
       asAgent.patch(AGENTS, { name }, 'merge', { status: {} }, { subresource: 'status' });
     await report('mezzo-node-1');
     await expect(report('mezzo-node-2')).rejects.toThrow(
-      'the agent on node mezzo-node-1 may not write Agent mezzo-node-2',
+      'the node agent on node mezzo-node-1 may not write Agent mezzo-node-2',
     );
     await asAgent.close();
   });

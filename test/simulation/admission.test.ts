@@ -174,7 +174,7 @@ describe('preemption', () => {
   };
 
   test.each([
-    { what: 'stops nothing if a Pod takes the room', late: podOf('2'), victims: 0 },
+    { what: 'stops nothing if a Pod takes the capacity', late: podOf('2'), victims: 0 },
     { what: 'stops nothing if a Pod takes the host port', late: podOf('1', 8080), victims: 0 },
     { what: 'stops nothing if a Pod takes the last slot', late: podOf('1'), pods: 1, victims: 0 },
     { what: 'goes on if a Pod starts on the node', late: podOf('1', 9090), victims: 3 },

@@ -157,7 +157,7 @@ describe('a revocable podTemplate', () => {
     await world.pass(3);
     expect(world.conditionOf(SERVICE_JOBS, 'scan')).toMatchObject({
       reason: 'PodInvalid',
-      message: expect.stringContaining('a Pod with devices cannot borrow'),
+      message: expect.stringContaining('a Pod with devices cannot be revocable'),
     });
   });
 });

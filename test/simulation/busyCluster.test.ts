@@ -170,7 +170,7 @@ describe('in a busy cluster', () => {
     await world.until(() => world.status.pending?.summary.includes('limit 2,') === false, 50_000);
     world.quota('eng', { limits: { cpus: '9' } });
     await world.clock.advance(11_000);
-    expect(world.status.pending?.summary).toContain('the only agent does not fit');
+    expect(world.status.pending?.summary).toContain('the only node does not fit');
   });
 
   test('a job that gets the role of its namespace stores that role at once, and then only its result', async () => {

@@ -43,7 +43,7 @@ test('two roles evict each other less and less often, and the one that waits rea
   // A job reads what blocks it once it has waited for `afterSeconds`.
   await trial.until(() => summaries().join().includes('blocked until'));
   expect(summaries().join('\n')).toMatch(
-    /blocked until \S+ by Pod apps\/large\S+, whose workload has lost and reclaimed its room in turn since \S+; give role b a guarantee/,
+    /blocked until \S+ by Pod apps\/large\S+, whose workload has lost and reclaimed its capacity in turn since \S+; give role b a guarantee/,
   );
 
   // A guarantee ignores the contest.

@@ -26,12 +26,12 @@ async function busyShop(spec: object = {}): Promise<BusyShop> {
 test('a job at minAvailable is drained one instance at a time, and each instance stops only after its replacement is ready', async () => {
   const shop = await busyShop();
   shop.drain([shop.agent]);
-  await shop.until('the agent is empty', isEmpty(shop));
+  await shop.until('the node is empty', isEmpty(shop));
   await shop.until('the extra one is gone', () => shop.live.length === 4);
   await shop.clock.advance(60_000);
   expect(shop.ready()).toHaveLength(4);
   expect([shop.fewestReady, shop.mostLive]).toEqual([4, 5]);
-  expect(windowText(shop)).toMatch(/^no task is left on 1 agent/);
+  expect(windowText(shop)).toMatch(/^no task is left on 1 node/);
   expect(shop.report).toBe('AllInstancesRunning: 4 of 4 instances run');
 });
 
@@ -49,7 +49,7 @@ test('a drain completes even if the operator is killed at every step', async () 
     await shop.until(what, holds);
     shop.replaceOperator(`next-${index}`);
   }
-  await shop.until('the agent is empty', isEmpty(shop), 300_000);
+  await shop.until('the node is empty', isEmpty(shop), 300_000);
   await shop.until('as many as before', () => shop.live.length === 4);
   expect([shop.fewestReady, shop.mostLive]).toEqual([4, 5]);
 });
@@ -77,7 +77,7 @@ test('a drain waits and reports why when a surge instance does not fit, and cont
   await shop.clock.advance(120_000);
   expect(shop.ready()).toHaveLength(16);
   shop.addNode('node-3');
-  await shop.until('the agent is empty', isEmpty(shop), 600_000);
+  await shop.until('the node is empty', isEmpty(shop), 600_000);
   expect([shop.fewestReady, shop.mostLive]).toEqual([16, 17]);
 });
 
@@ -87,7 +87,7 @@ test('with maxSurge 0, the maintenance window reports which settings block the d
   await shop.until('the window says so', () => windowText(shop).includes('spec.update.maxSurge'));
   await shop.clock.advance(120_000);
   expect([shop.fewestReady, shop.mostLive]).toEqual([4, 4]);
-  await shop.until('the agent is empty', isEmpty(shop), 300_000);
+  await shop.until('the node is empty', isEmpty(shop), 300_000);
 });
 
 test('instances that started before discovery was enabled are removed from the Service before they are drained', async () => {
@@ -99,7 +99,7 @@ test('instances that started before discovery was enabled are removed from the S
   const pausesMs = shop.watchServiceExits(({ metadata }) => !!metadata.labels?.[LABEL.jobUid]);
   const before = podsOnAgent(shop).length;
   shop.drain([shop.agent]);
-  await shop.until('the agent is empty', isEmpty(shop));
+  await shop.until('the node is empty', isEmpty(shop));
   expect(pausesMs.size).toBe(before);
   expect(Math.min(...pausesMs.values())).toBeGreaterThanOrEqual(4_000);
   expect(shop.fewestReady).toBe(4);
@@ -110,7 +110,7 @@ test('a rolling update continues during a drain, and moves the instances off the
   shop.change({ image: 'good:2' });
   shop.drain([shop.agent]);
   await shop.untilState('ROLLED_FORWARD', 600_000);
-  await shop.until('the agent is empty', isEmpty(shop));
+  await shop.until('the node is empty', isEmpty(shop));
   await shop.until('as many as before', () => shop.live.length === 4);
   expect(shop.fewestReady).toBe(4);
 });

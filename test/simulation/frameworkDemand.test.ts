@@ -139,7 +139,7 @@ test('a job leaves the room that the guaranteed victims of a framework need', as
 });
 
 test.each([
-  { what: 'gets room for it', withdraws: false, evicted: 1 },
+  { what: 'gets capacity for it', withdraws: false, evicted: 1 },
   { what: 'costs no victim if it has sent an empty REQUEST', withdraws: true, evicted: 0 },
 ])('a framework whose requested Pod is refused $what', async ({ withdraws, evicted }) => {
   await start('FairShare');

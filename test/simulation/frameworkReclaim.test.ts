@@ -206,7 +206,7 @@ describe('a framework on a full cluster', () => {
   );
 
   test.each([
-    { what: 'has declined ample room', more: {} },
+    { what: 'has declined ample capacity', more: {} },
     { what: 'is suppressed', more: { suppressed_roles: ['spark'] } },
   ])('that $what costs no task', async ({ more }) => {
     guarantee('spark', '4');

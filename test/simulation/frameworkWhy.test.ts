@@ -71,7 +71,7 @@ test('requested tasks count as waiting work, and assumed tasks do not', async ()
   expect(await shown()).toEqual({ waiting: [], owed: 0, inPool: [], inFeed: 0 });
   expect(why()).toMatchObject({ waitingTasks: 0, waiting: [] });
   expect(why()?.notes?.join('\n')).toMatch(
-    /^it asks for offers, so Mezzo assumes .*\nif it has such a task: none of 2 agents fits/,
+    /^it asks for offers, so Mezzo assumes .*\nif it has such a task: none of 2 nodes fits/,
   );
   request(entry(1), entry(1), entry(1));
   expect(await shown()).toEqual({
@@ -117,8 +117,10 @@ test('each size has its own reasons', async () => {
   setTier('production');
   request(entry(1), entry(1), entry(1, { agent_id: { value: 'gone' } }));
   await pass(8);
-  expect(summaries()[0]).toMatch(/^1 task is being stopped .* room is made for 1 task at a time/);
-  expect(summaries()[1]).toMatch(/^none of 2 agents fits; 2 agents are not the requested one/);
+  expect(summaries()[0]).toMatch(
+    /^1 task is being stopped .* capacity is freed for 1 task at a time/,
+  );
+  expect(summaries()[1]).toMatch(/^none of 2 nodes fits; 2 nodes are not the requested one/);
 });
 
 test('a blocked preemption is reported only for its own size', async () => {
@@ -133,7 +135,9 @@ test('says until when unused room backs off, and promises no reclaim', async () 
   const { framework, pass, why, summaries, request } = await arrive('FairShare');
   request(entry(1));
   await pass(25);
-  expect(why()?.notes?.[0]).toMatch(/^no room is made for it until \S+T00:05:.* REVIVE shortens/);
+  expect(why()?.notes?.[0]).toMatch(
+    /^no capacity is freed for it until \S+T00:05:.* REVIVE shortens/,
+  );
   expect(summaries()[0]).toMatch(/other work may rescind its offers/);
   expect(summaries()[0]).not.toMatch(/reclaimed|spec.tier/);
   framework.call({ type: 'REVIVE' });
@@ -146,7 +150,7 @@ test('names late answers, explains five sizes, and counts none in a suppressed r
   framework.isSilent = true;
   request(...[1, 3, 4, 5, 6, 7].map((cpus) => entry(cpus)));
   await pass(25);
-  expect(summaries()[0]).toMatch(/^there is room for such a task/);
+  expect(summaries()[0]).toMatch(/^there is capacity for such a task/);
   expect(why()?.notes?.join()).toMatch(
     /leaves out 1 waiting task.* 2 offers that it has not answered within 15 s/,
   );

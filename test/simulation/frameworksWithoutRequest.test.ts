@@ -130,7 +130,7 @@ describe('a framework with spec.taskSize', () => {
     await start({ cpus: 4, wanted: 1 }, sizeOf(2));
     await pass(7 * MINUTE);
     expect([running('a'), victims.size]).toEqual([0, 2 + 2]);
-    expect(why()).toContain('left room of its spec.taskSize unused twice');
+    expect(why()).toContain('left capacity of its spec.taskSize unused twice');
     expect(why()).toContain('if its tasks are larger than spec.taskSize, raise');
     edit(sizeOf(4));
     await pass(15);

@@ -93,7 +93,7 @@ test('a gang whose preemptions pause still starts in free room', async () => {
     graceDeadline: now,
     startedAt: now,
     finishedAt: now,
-    message: 'its room was taken',
+    message: 'its capacity was taken',
   };
   shop.setStatus(SERVICE_JOBS, KEY, { preemptions: [ninthAttempt] });
   shop.replaceOperator('two');
@@ -265,10 +265,10 @@ test('a gang starts again once its member on a dead node is declared lost', asyn
 });
 
 test.each<[string, Partial<JobPlan>, number]>([
-  ['free room', { instances: 0 }, 0],
-  ['room that it preempts on one node', {}, 2],
+  ['free capacity', { instances: 0 }, 0],
+  ['capacity that it preempts on one node', {}, 2],
   [
-    'room that it gathers',
+    'capacity that it gathers',
     { tier: 'production', isAdhoc: true, runSeconds: 90, spec: { maxRunSeconds: 100 } },
     0,
   ],

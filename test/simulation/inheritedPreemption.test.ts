@@ -8,8 +8,8 @@ import { KEY, Shop } from './shop.ts';
 import { Stage } from './stage.ts';
 
 test.each([
-  ['spares the victim if room has come free', '5', 4, ['Abandoned']],
-  ['still makes room if none has', '4', 3, ['Abandoned', 'Completed']],
+  ['spares the victim if capacity has come free', '5', 4, ['Abandoned']],
+  ['still frees capacity if none has', '4', 3, ['Abandoned', 'Completed']],
 ])('a leader that inherits an intended preemption %s', async (_, cpus, survivors, expected) => {
   const shop = new Shop();
   const { api } = shop;
@@ -64,7 +64,7 @@ test.each([
 });
 
 test.each([
-  ['spares the victim if room has come free', 2, 0],
+  ['spares the victim if capacity has come free', 2, 0],
   ['still evicts it if none has', 0.5, 1],
 ])('a leader that finds a kill reason without an eviction %s', async (_, cpus, evictions) => {
   const stage = new Stage({ seed: 'marked', keepsHistory: true });

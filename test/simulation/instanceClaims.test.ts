@@ -57,7 +57,7 @@ test('an instance on a lost node is replaced only after its Pod is deleted by fo
   expect(shop.report).toContain(`kubectl delete node ${spec.nodeName}`);
   expect(shop.pod(0)?.metadata).toEqual(metadata);
   shop.api.delete(PODS, keyOf(metadata.name), { gracePeriodSeconds: 0 });
-  const where = `instance 0 can run only on agent ${spec.nodeName}, which has the volume of PersistentVolumeClaim data-shop-0`;
+  const where = `instance 0 can run only on node ${spec.nodeName}, which has the volume of PersistentVolumeClaim data-shop-0`;
   await shop.untilReport(where);
 });
 
@@ -277,7 +277,7 @@ test('no room is held for an instance whose role is at its limit', async () => {
   shop.quota('eng', { limits: { cpus: '8' }, force: true });
   await shop.clock.advance(1_000);
   await shop.lose(1);
-  await shop.until('the room is used', () => shop.podsOf('rival').length === 1, 20_000);
+  await shop.until('the capacity is used', () => shop.podsOf('rival').length === 1, 20_000);
 });
 
 test('a production instance preempts on the node of its volume', async () => {
@@ -299,7 +299,7 @@ test('an instance gets the room of the StatefulSet Pod that it replaces', async 
   await shop.clock.advance(2_000);
   shop.api.delete(PODS, { name: 'shop-0', namespace: 'apps' });
   await shop.until(
-    'the room is used',
+    'the capacity is used',
     () => shop.pod(0) !== undefined || shop.podsOf('rival').length > 0,
   );
   expect(shop.podsOf('rival')).toEqual([]);

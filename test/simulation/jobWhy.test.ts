@@ -75,7 +75,7 @@ async function busyCluster({ access }: { access?: AccessReviewer } = {}) {
   return { world, api, clock, url, why, get, addPod };
 }
 
-const NO_ROOM = /1 (Pod )?waits?: the only agent .*cpus/;
+const NO_ROOM = /1 (Pod )?waits?: the only node .*cpus/;
 
 describe('in a busy cluster, mezzo job why', () => {
   test('explains a job whose status has no reason yet, and then sees it start', async () => {
@@ -122,7 +122,7 @@ describe('in a busy cluster, mezzo job why', () => {
       expect.stringContaining('1 cpus'),
     ]);
     const statuses = JSON.stringify([...api.all(SERVICE_JOBS), ...api.all(POD_SETS)]);
-    expect(statuses).toContain(/: (the only agent.*)/.exec(before)?.[1]);
+    expect(statuses).toContain(/: (the only node.*)/.exec(before)?.[1]);
   });
 
   test('gives no old reason for a Pod that starts while the command runs', async () => {

@@ -11,7 +11,7 @@ test('a job stops blaming a hold within 10 s of the start of the task that it wa
   await world.clock.advance(3_000);
   world.batch('small', 'rival', 2);
   const says = (cause: string) => () => world.pendingOf('small')?.summary.includes(cause) === true;
-  await waitFor(world.clock, says('held for another job'), 3_000);
+  await waitFor(world.clock, says('reserved for another job'), 3_000);
   await world.untilStarts(3, 10_000);
   await waitFor(world.clock, says('too little cpus free'), 10_000);
   expect(world.starts.slice(2)).toEqual(['vip']);
@@ -43,11 +43,11 @@ test.each([
   await submit('large', 2, 5000);
   await submit('overtaker', 0.5, 40_000);
   await submit('late', 0.5, 15_000);
-  expect(world.pendingOf('large')?.summary).toContain('room is being gathered');
-  expect(world.pendingOf('large')?.summary).not.toContain('held for other');
+  expect(world.pendingOf('large')?.summary).toContain('capacity is being reserved');
+  expect(world.pendingOf('large')?.summary).not.toContain('reserved for other');
   expect(world.pendingOf('late')?.summary).toContain(cause);
   expect(world.pendingOf('late')?.summary).toContain(
-    'role eng has 2 cpus held for other waiting tasks',
+    'role eng has 2 cpus reserved for other waiting tasks',
   );
 });
 
@@ -60,5 +60,5 @@ test('a job that waits for stopping tasks is not told that its own hold fills it
   world.batch('vip', 'team', 1, { ...taskOf(0, { cpus: '2' }), tier: 'production' });
   for (const pod of world.pods) world.deletePod(pod);
   await world.clock.advance(20_000);
-  expect(world.pendingOf('vip')?.summary).toMatch(/^the only agent does not fit/);
+  expect(world.pendingOf('vip')?.summary).toMatch(/^the only node does not fit/);
 });

@@ -36,7 +36,7 @@ test('instances follow the agents that join, stop matching and leave', async () 
   const doubles = watchDoubles(shop);
   await runsOn(shop, '1 2');
   expect(shop.report).toBe(
-    'AllInstancesRunning: 2 of 2 instances run (one per matching agent; spec.instances has no effect)',
+    'AllInstancesRunning: 2 of 2 instances run (one per matching node; spec.instances has no effect)',
   );
   shop.addNode('node-3');
   await runsOn(shop, '1 2 3');
@@ -116,7 +116,7 @@ test('the instance of a full agent waits, says why, and lets the other instances
   const agent = first?.spec.nodeName ?? '';
   fill(shop, agent, 'production');
   await shop.untilReport(`nearest: ${agent}`);
-  expect(shop.report).toMatch(/1 of 2 instances run.*1 agent already has an instance of the job/);
+  expect(shop.report).toMatch(/1 of 2 instances run.*1 node already has an instance of the job/);
   shop.change({ image: 'good:2' });
   await shop.until('updated', () => shop.podsOf('shop').map(imageOf).join() === 'good:2');
   expect(shop.podsOf('shop')[0]?.metadata.labels?.['mezzo.dev/instance']).toBe('1');
@@ -159,7 +159,7 @@ describe('an update that gives up agents', () => {
   test.each<[string, string, Constraints, number | string, number, number]>([
     ['a new image', 'good:2', only('node-2'), 1, 4, 1],
     ['the same image', 'good:1', only('node-2'), 1, 4, 1],
-    ['a step above the number of its agents', 'good:2', only('node-2'), 3, 4, 1],
+    ['a step above the number of its nodes', 'good:2', only('node-2'), 3, 4, 1],
     ['a step of all instances', 'good:2', only('node-2'), '100%', 4, 1],
     ['a new limit', 'good:1', onePer('rack'), 1, 4, 2],
     // The successor fits only in a rack that both old instances have left.

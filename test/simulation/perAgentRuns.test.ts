@@ -93,7 +93,7 @@ test('closed and removed nodes are skipped unless they return in time', async ()
   fleet.cordon('node-3', false);
   fleet.api.delete(NODES, { name: 'node-4' });
   expect(await fleet.end()).toBe(
-    'AllInstancesFinished: finished on 2 of 4 agents; skipped node-2 (it is cordoned), node-4 (it was removed)',
+    'AllInstancesFinished: finished on 2 of 4 nodes; skipped node-2 (it is cordoned), node-4 (it was removed)',
   );
   fleet.cordon('node-2', false);
   await fleet.clock.advance(30_000);
@@ -114,7 +114,7 @@ test('a run ends if its nodes die or are removed under their tasks', async () =>
     { gracePeriodSeconds: 0 },
   );
   expect(await fleet.end()).toBe(
-    'AgentsUnavailable: finished on 0 of 2 agents; skipped node-1 (it is not ready), node-2 (it was removed)',
+    'AgentsUnavailable: finished on 0 of 2 nodes; skipped node-1 (it is not ready), node-2 (it was removed)',
   );
 });
 
@@ -133,7 +133,7 @@ test('a cordon does not hide that the task has failed on the node', async () => 
   fleet.breaks = ({ spec }) => spec.nodeName === 'node-2';
   await fleet.begin({ maxRetries: 9 });
   fleet.cordon('node-2');
-  expect(await fleet.end()).toMatch(/^InstancesFailed: .* 1 of 2 agents; failed on node-2/);
+  expect(await fleet.end()).toMatch(/^InstancesFailed: .* 1 of 2 nodes; failed on node-2/);
 });
 
 test('a repair does not succeed by skipping the node that failed', async () => {
@@ -144,7 +144,7 @@ test('a repair does not succeed by skipping the node that failed', async () => {
   fleet.cordon('node-2');
   fleet.breaks = () => false;
   expect(await fleet.retry()).toBe(
-    'InstancesFailed: finished on 1 of 2 agents; failed on node-2 (it is cordoned)',
+    'InstancesFailed: finished on 1 of 2 nodes; failed on node-2 (it is cordoned)',
   );
   fleet.cordon('node-2', false);
   expect(await fleet.retry()).toBe('AllInstancesFinished: 2 of 2 instances finished');
@@ -173,7 +173,7 @@ test('a full node delays no other, is named, and fails the run in the end', asyn
   await fleet.begin({ parallelism: 1, maxRunSeconds: 100 });
   await fleet.clock.advance(60_000);
   expect(fleet.starts).toEqual([2, 3]);
-  expect(fleet.says).toMatch(/2 of 3 agents; waits on node-1: the agent has .*cpus/);
+  expect(fleet.says).toMatch(/2 of 3 nodes; waits on node-1: the node has .*cpus/);
   expect(fleet.says).not.toContain('not meant');
   expect(fleet.sweep.status?.pending?.heldBack).toMatchObject([{ nearestAgent: 'node-1' }]);
   fleet.replaceOperator('two');
@@ -193,7 +193,7 @@ test('the reason for one node does not come from the search on another', async (
   fleet.cordon('node-3', false);
   await fleet.clock.advance(60_000);
   expect(fleet.says).toMatch(/node-3: for node-1, .*preemption would not help/);
-  expect(fleet.says).not.toContain('no agent could run the task');
+  expect(fleet.says).not.toContain('no node could run the task');
 });
 
 test('a node that refuses every task does not keep the run open', async () => {
@@ -210,7 +210,7 @@ test.each([1, 3])(
     await fleet.fill('node-1');
     for (const node of ['node-2', 'node-3']) await fleet.fill(node, 'preemptible');
     await fleet.begin({ tier: 'production', parallelism, maxRunSeconds: 300 });
-    expect(await fleet.end()).toContain('2 of 3 agents; could not start within 300 s on node-1: ');
+    expect(await fleet.end()).toContain('2 of 3 nodes; could not start within 300 s on node-1: ');
   },
 );
 
@@ -236,7 +236,7 @@ test.each([
 test('a run that matches no node fails, and a repair chooses again', async () => {
   const fleet = new Fleet();
   await fleet.begin({ constraints: [{ attribute: 'disk', operator: 'Exists' }] });
-  expect(fleet.says).toMatch(/^AgentsUnavailable: no agent matches/);
+  expect(fleet.says).toMatch(/^AgentsUnavailable: no node matches/);
   fleet.labelNode('node-3', { disk: 'ssd' });
   await fleet.retry();
   expect(fleet.starts).toEqual([3]);
@@ -286,7 +286,7 @@ test('a revocable run starts on each node once it lends CPU', async () => {
   await world.pass(20);
   expect(nodes()).toEqual(['node-1']);
   expect(world.conditionOf(ADHOC_JOBS, 'web/sweep', 'Succeeded')?.message).toMatch(
-    /waits on node-2: .*(lend|revocable)/,
+    /waits on node-2: .*(offer|revocable)/,
   );
   await world.lend('node-2', 1000);
   expect(nodes()).toEqual(['node-1', 'node-2']);

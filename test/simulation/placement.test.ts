@@ -31,7 +31,7 @@ test('a host port is never assigned twice on a node, even during an update', asy
   makeJob(4, webServer('shop:1'));
   await world.clock.advance(30_000);
   expect(places()).toEqual(['shop:1 on node-1', 'shop:1 on node-2', 'shop:1 on node-3']);
-  expect(world.why('shop')).toBe('none of 3 agents fits; 3 agents have port 8080 taken');
+  expect(world.why('shop')).toBe('none of 3 nodes fits; 3 nodes have port 8080 taken');
 
   world.editService('shop', { instances: 3, podTemplate: webServer('shop:2') });
   await world.clock.advance(5 * 60_000);
@@ -58,7 +58,7 @@ test('instances are spread over the agents by default', async () => {
 
 test.each([
   ['taint', 'gpu', { taints: [{ key: 'gpu', value: 'yes', effect: 'NoSchedule' }] }],
-  ['1 agent is cordoned', 'node.kubernetes.io/unschedulable', { unschedulable: true }],
+  ['1 node is cordoned', 'node.kubernetes.io/unschedulable', { unschedulable: true }],
 ])('a task is told "%s" until it tolerates %s', async (why, key, spec) => {
   addNode('node-1');
   addNode('node-2', { spec });

@@ -56,7 +56,7 @@ test('a preemptor waits 900 s for the finals, is told so, and then runs', async 
   shop.replaceOperator('two');
   await shop.clock.advance(400_000);
   expect(status()?.pending?.summary).toMatch(
-    /1 task is being stopped to make room on node-\d, with a grace period until \d{4}/,
+    /1 task is being stopped to free capacity on node-\d, with a grace period until \d{4}/,
   );
   await shop.clock.advance(150_000);
   expect(status()).toMatchObject({ counts: { running: 1 }, preemptions: [{ phase: 'Completed' }] });

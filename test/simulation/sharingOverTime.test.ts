@@ -214,7 +214,7 @@ describe('gathered room', () => {
     ]);
     await trial.play([job('b', 1, { cpus: 8 })], 60);
     const { summary } = statusOf(trial, 'b').pending ?? {};
-    expect(summary).toMatch(/^the only agent does not fit; .*room is being gathered/);
+    expect(summary).toMatch(/^the only node does not fit; .*capacity is being reserved/);
   });
 
   test('gathers the quota of a role whose small tasks fill its limit', async () => {
@@ -256,7 +256,7 @@ describe('a gang', () => {
     expect(trial.running('a')).toBe(6);
     await trial.play([job('more', 1, { role: 'b', ...PRODUCTION })], 30);
     expect([trial.running('a'), trial.started('a')]).toEqual([0, 8]);
-    expect(statusOf(trial, 'a').pending?.summary).toContain('room and quota for 6 instances');
+    expect(statusOf(trial, 'a').pending?.summary).toContain('capacity and quota for 6 instances');
   });
 
   test('that is half started when the operator is killed gets the rest of its room', async () => {
@@ -338,13 +338,13 @@ describe('where features meet', () => {
       steps: [[[job('c', 4, PRODUCTION)]], [[job('b', 4)]]],
     },
     {
-      name: 'instances that avoid each other want only one place per agent',
+      name: 'instances that avoid each other want only one place per node',
       split: '6:6',
       first: [...nodes(1, { cpus: 13 }), job('c', 9, { avoids: { app: 'c', per: 'host' } })],
       steps: [[[job('a', 12)]], [[job('b', 12)]]],
     },
     {
-      name: 'a service with one task per agent grows into its guarantee',
+      name: 'a service with one task per node grows into its guarantee',
       split: '0:2',
       first: [
         ...nodes(2, { cpus: 2 }),
@@ -385,7 +385,7 @@ describe('where features meet', () => {
       steps: [[[], 5]],
     },
     {
-      name: 'no agent idles for quota that is a day away',
+      name: 'no node idles for quota that is a day away',
       split: '1:4',
       first: [
         ...nodes(2, { cpus: 4 }),

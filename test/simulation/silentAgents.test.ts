@@ -51,7 +51,7 @@ test('a node whose node agent stops reporting keeps its tasks, but gets no new t
   expect(running('node-3')).toEqual(before);
   expect(running()).toHaveLength(8 + before.length);
   expect(world.why('shop')).toContain(
-    '1 agent may be down, since its node agent has stopped reporting',
+    '1 node may be down, since its node agent has stopped reporting',
   );
 
   reporting.add('node-3');

@@ -27,8 +27,8 @@ async function busyWorld(smallNodes: number): Promise<QueueWorld> {
 }
 
 test.each([
-  { why: 'is larger than every agent', role: 'team', spec: production('64'), searches: 0 },
-  { why: 'no agent matches', role: 'team', spec: nowhere('none'), searches: 0 },
+  { why: 'is larger than every node', role: 'team', spec: production('64'), searches: 0 },
+  { why: 'no node matches', role: 'team', spec: nowhere('none'), searches: 0 },
   // These two search once per report, for the figures of "preemption would not help".
   { why: 'exceeds its limit', role: 'limited', spec: production('2'), searches: 3 },
   { why: 'production services keep out', role: 'team', spec: production('6'), searches: 3 },
@@ -85,6 +85,6 @@ test('a large backlog counts the agents once in 10 s, and delays no new reason',
 
 test('in a large cluster, old figures carry their time', async () => {
   const { world, reports } = await backlogOf(2_000, 17);
-  const dated = /^none of 2000 agents fits; .*; the agents were counted at \S+Z$/;
+  const dated = /^none of 2000 nodes fits; .*; the nodes were counted at \S+Z$/;
   await waitFor(world.clock, () => dated.test(reports()[0]?.summary ?? ''), 30_000);
 });

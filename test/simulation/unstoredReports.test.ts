@@ -17,7 +17,7 @@ test('an AdhocJob behind the front of a backlog is explained only when its reaso
   await world.clock.advance(20_000);
   const reason = () =>
     (world.get(ADHOC_JOBS, 'run-112') as AdhocJobObject).status?.pending?.summary;
-  expect(reason()).toContain('ahead of it, and wait for free room;');
+  expect(reason()).toContain('ahead of it, and wait for free capacity;');
 
   const explained = jest.spyOn(preemption.backlogReasons, 'of');
   await world.clock.advance(30_000);
@@ -27,10 +27,10 @@ test('an AdhocJob behind the front of a backlog is explained only when its reaso
 
   world.cordon('node-1');
   await world.clock.advance(3_000);
-  expect(reason()).toContain('wait for an agent that suits them, or for free room;');
+  expect(reason()).toContain('wait for a node that suits them, or for free capacity;');
   world.addNode('node-2', { cpu: '2' });
   await world.clock.advance(3_000);
-  expect(reason()).toMatch(/^none of 2 agents/);
+  expect(reason()).toMatch(/^none of 2 nodes/);
 });
 
 describe('a PodSet with a second waiting Pod', () => {

@@ -62,7 +62,7 @@ describe('an update on agents that are at their Pod limit', () => {
     const shop = await shopWithLimits(1, 1);
     shop.change({ image: 'good:2' });
     await shop.until('held', isHeld(shop));
-    expect(shop.report).toContain('2 agents are at their Pod limit');
+    expect(shop.report).toContain('2 nodes are at their Pod limit');
     expect(shop.fewestReady).toBe(4);
     for (const name of NAMES) allow(shop, name, { pods: '2' });
     await shop.untilRolledOut('good:2');
@@ -76,7 +76,7 @@ describe('an update on agents that are at their Pod limit', () => {
     await shop.until('one stops', () => shop.ready().length === 3);
     for (const name of NAMES) allow(shop, name, { pods: '1' });
     await shop.untilReason('InstancesPending');
-    expect(shop.report).toContain('2 agents are at their Pod limit');
+    expect(shop.report).toContain('2 nodes are at their Pod limit');
   });
 
   test('stops no more tasks on a cordoned agent than the others have slots for', async () => {

@@ -59,7 +59,7 @@ describe('an update in steps', () => {
   test.each([
     ['by this release', {}],
     ['by a release that did not record the approval', { approval: null }],
-    ['after agents were lost and accepted', { lostAgents: ['node-9'], acceptedAgents: 1 }],
+    ['after nodes were lost and accepted', { lostAgents: ['node-9'], acceptedAgents: 1 }],
   ])('repeats no event under a new leader when it was paused %s', async (_how, update) => {
     const steps = [{ instances: 1 }, { instances: 2, approval: true }];
     const shop = await Shop.updatingTo('good:2', { update: { steps } });

@@ -169,7 +169,7 @@ describe("a role's quota limit", () => {
     await shop.untilState('ROLLED_BACK');
     expect(shop.count('good:1')).toBe(4);
     shop.editService('shop', { update: { revision: null, paused: false } });
-    await shop.until('the other finds room once it is over', () => shop.count('other:1') === 1);
+    await shop.until('the other finds capacity once it is over', () => shop.count('other:1') === 1);
   });
 });
 
@@ -223,7 +223,7 @@ test('an update that waits for capacity does not fail, and continues when a node
   shop.change({ template: { image: 'good:2', resources } });
   await shop.clock.advance(300_000);
   expect(shop.job.status?.update?.state).toBe('ROLLING_FORWARD');
-  expect(shop.report).toContain('no agent has 10 cpus even when empty; the largest has 8');
+  expect(shop.report).toContain('no node has 10 cpus even when empty; the largest has 8');
   expect(shop.fewestReady).toBe(2);
   shop.addNode('node-3', { cpu: '32' });
   await shop.until('it goes on', () => shop.count('good:2') === 1, 15_000);
@@ -247,7 +247,7 @@ describe('an update that never gets capacity', () => {
       await shop.clock.advance(29 * MINUTE_MS);
       expect(shop.job.status?.update?.state).toBe('ROLLING_FORWARD');
       await shop.untilState('ROLLED_BACK', 3 * MINUTE_MS);
-      expect(shop.report).toMatch(/no capacity within 3600 s .* no agent has 10 cpus/);
+      expect(shop.report).toMatch(/no capacity within 3600 s .* no node has 10 cpus/);
       expect(shop.images).toEqual(['good:1', 'good:1']);
       expect(shop.fewestReady).toBe(2);
     },

@@ -68,8 +68,8 @@ test('a first version that keeps crashing is Stalled after the deadline, until i
 
 describe('an update with an extra instance', () => {
   test.each([
-    ['room for it', '1', 4],
-    ['no room for it', '4', 3],
+    ['capacity for it', '1', 4],
+    ['no capacity for it', '4', 3],
   ])('keeps the instance numbers on a cluster with %s', async (_what, cpus, fewest) => {
     const shop = await Shop.updatingTo('good:2', {
       template: shortTemplate('good:1', cpus),

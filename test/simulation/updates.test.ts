@@ -302,7 +302,7 @@ describe('an update with a surge instance', () => {
     await shop.untilReason('UpdateHeld');
     await shop.untilReport('agents');
     expect(shop.report).toContain(
-      'spec.sla.minAvailable 16 allows no working instance to be stopped, and an extra instance has found no room; lower minAvailable, or make room: none of',
+      'spec.sla.minAvailable 16 allows no working instance to be stopped, and an extra instance has found no capacity; lower minAvailable, or free capacity: none of',
     );
     expect(shop.fewestReady).toBe(16);
     shop.change({ sla: { minAvailable: 15 } });

@@ -79,8 +79,8 @@ test('a job releases its capacity while its volume is not provisioned, and runs 
   shop.change({ instances: 1 });
   await shop.untilReport('kubectl describe pvc data', MINUTE);
   const said =
-    /data waits for its volume, which storage class local is provisioning for agent (node-.)/;
-  await shop.until('room given back', () => said.test(shop.report), 15 * MINUTE);
+    /data waits for its volume, which storage class local is provisioning for node (node-.)/;
+  await shop.until('capacity given back', () => said.test(shop.report), 15 * MINUTE);
   await shop.clock.advance(15 * MINUTE);
   expect(shop.live).toEqual([]);
   const agent = said.exec(shop.report)?.[1] ?? '';

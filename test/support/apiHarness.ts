@@ -168,7 +168,7 @@ export class ApiHarness {
                 {
                   role: 'eng',
                   offers: 0,
-                  why: 'nothing is free on 1 agent',
+                  why: 'nothing is free on 1 node',
                   heldBack: [{ check: 'NothingFree', agents: 1 }],
                 },
               ]

@@ -35,7 +35,7 @@ const condition = (text: string, message = '') => {
   const [type = '', status = '', reason = ''] = text.split(' ');
   return [{ type, status, reason, message }];
 };
-const waiting = (minutes: number, summary = 'no room') => ({
+const waiting = (minutes: number, summary = 'no capacity') => ({
   pending: { since: new Date(NOW_MS - minutes * 60_000).toISOString(), summary },
 });
 const ABOVE_LENDING = moreThanEverLent([{ mostLentCpu: 2_000 }], { cpus: 3_000 });
@@ -95,7 +95,7 @@ const heldUpdate = (minutes: number) => ({
   ...replicas(['ready 60']),
   ...serviceJob({
     updateStartedAt: ago(minutes),
-    conditions: condition('Ready False UpdateHeld', 'no room'),
+    conditions: condition('Ready False UpdateHeld', 'no capacity'),
   }),
 });
 
@@ -155,7 +155,7 @@ const atShare = (count: number, cpus = '1') => ({
 
 test.each([
   ['can spare a replica', atShare(2)],
-  ['has room in its share', atShare(1, '2')],
+  ['has capacity in its share', atShare(1, '2')],
   ['has no rival', { ...atShare(1), work: [] }],
 ])('does not warn before an upgrade of a role that %s', (_name, change) => {
   expect(describeReport(reportOn(change))).not.toContain('ShareFilledByProtectedPods');
@@ -258,7 +258,7 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
         work(waiting(5)),
         work({
           title: 'Job shop/small',
-          ...waiting(1, 'role shop has 3 cpus held for other waiting tasks'),
+          ...waiting(1, 'role shop has 3 cpus reserved for other waiting tasks'),
         }),
       ],
     },
@@ -348,7 +348,7 @@ test.each<[string, Partial<Facts>]>([
   ['a ServiceJob that has just been created', serviceJob(waiting(1))],
   ['a ServiceJob that is scaled to 0', serviceJob({})],
   ['a revocable service', serviceJob({ ...waiting(9), tier: 'revocable' })],
-  ['revocable work that waits for idle CPU', revocable('2 agents lend too little')],
+  ['revocable work that waits for idle CPU', revocable('2 nodes offer too little')],
   ['work for which an autoscaler may add a larger node', { work: [work(waiting(1, ABOVE_NODES))] }],
   ['a service outside Mezzo', replicas(['waits 9'], { namespace: 'other' })],
   ['a batch Pod that waits', replicas(['waits 9'], { restartPolicy: 'Never' })],
@@ -368,7 +368,7 @@ test.each<[string, Partial<Facts>]>([
   ],
   ['an autoscaler with the default placeholders', DEFAULT_PLACEHOLDERS],
   ["a node agent of the operator's version", agentOf('1.0.0', 'mezzo:1')],
-  ['the agent of another program', agentOf('0.9.0', 'other:1', 'shop')],
+  ['the node of another program', agentOf('0.9.0', 'other:1', 'shop')],
   ['another scheduler outside Mezzo', podIn('other', { schedulerName: 'volcano' })],
   ['a new Deployment without Pods', empty(1)],
   ['a Deployment without Pods outside Mezzo', empty(9, 'exceeded quota', 'other')],
@@ -473,7 +473,7 @@ test('says how to bring back an operator that is scaled to 0', () => {
 
 test('names revocable work that no node may lend enough, with the cause and the remedy', () => {
   expect(describeReport(reportOn(revocable(ABOVE_LENDING)))).toMatch(
-    /shop\/web: no agent may lend 3 cpus even when idle.*the most is 2; ask for\s+less, raise /s,
+    /shop\/web: no node may offer 3 cpus even when idle.*the most is 2; ask for\s+less, raise /s,
   );
 });
 
@@ -512,7 +512,7 @@ test.each([
     const quotas = [{ ...quota(), status: { consumed: { cpus } } }];
     const [found] =
       reportOn({ ...owning('DaemonSet', {}, counts), quotas }).findings[0]?.cases ?? [];
-    expect(found?.detail).toContain(limit ? 'has no room' : 'have room');
+    expect(found?.detail).toContain(limit ? 'is too low' : 'are high enough');
     expect(found?.command).toBe(
       limit &&
         `kubectl patch mquota shop --type=merge -p '{"spec":{"limits":{"cpus":"${limit}"}}}'`,

@@ -54,7 +54,7 @@ beforeEach(async () => {
   for (const [name, text] of Object.entries(files)) await writeFile(join(dir, name), text);
   linked = 0;
   const info = (message: string): void => {
-    if (message === 'agent serves executors') linked += 1;
+    if (message === 'node agent serves executors') linked += 1;
   };
   const log = { ...silentLog, info };
   isFirstDead = false;

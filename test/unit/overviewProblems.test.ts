@@ -180,9 +180,9 @@ const SHARED: { readonly [check: string]: readonly [title: string, scene: Scene]
   ReclaimOff: ['Waits', ofJob('AdhocJob', waits(NOT_TAKEN_BACK))],
   EssentialPodsKeepRoom: ['Waits', ofJob('AdhocJob', waits(ARE_ESSENTIAL))],
   NeverFits: ['Waits', ofJob('AdhocJob', waits(WAITING_IS_FUTILE), { tier: 'revocable' })],
-  PoolWouldHelp: ['Waits', ofJob('AdhocJob', waits(`no room; ${suggestPool('model')}`))],
-  WorkStarves: ['Waits', ofJob('AdhocJob', waits('no room', 31), { tier: 'production' })],
-  ServiceDown: ['Waits', ofJob('ServiceJob', waits('no room'))],
+  PoolWouldHelp: ['Waits', ofJob('AdhocJob', waits(`no capacity; ${suggestPool('model')}`))],
+  WorkStarves: ['Waits', ofJob('AdhocJob', waits('no capacity', 31), { tier: 'production' })],
+  ServiceDown: ['Waits', ofJob('ServiceJob', waits('no capacity'))],
   RolloutStuck: [
     'Rollout stuck',
     [
@@ -287,7 +287,7 @@ test.each<[string, FeedRows['jobs'], readonly string[]]>([
     service({ conditions: conditions('Ready False UpdateHeld'), update: { startedAt: ago(1) } }),
     [],
   ],
-  ['a batch job that has waited for a minute', batch(waits('no room')), []],
+  ['a batch job that has waited for a minute', batch(waits('no capacity')), []],
 ])('the overview for %s', (_name, row, titles) => {
   expect(overview({ jobs: [row] })).toEqual(titles);
 });

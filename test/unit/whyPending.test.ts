@@ -63,10 +63,10 @@ test.each<[JobRequest, RegExp]>([
   ],
   [
     { kind: 'ServiceJob', role: 'web', instances: 1, cpus: '2' },
-    /^none of 2 agents fits; 2 agents have too little cpus free/,
+    /^none of 2 nodes fits; 2 nodes have too little cpus free/,
   ],
-  [{ kind: 'ServiceJob', role: 'web', instances: 1, cpus: '16' }, /^no agent has 16 cpus/],
-  [{ kind: 'AdhocJob', role: 'web', instances: 1, cpus: '2' }, /^none of 2 agents fits/],
+  [{ kind: 'ServiceJob', role: 'web', instances: 1, cpus: '16' }, /^no node has 16 cpus/],
+  [{ kind: 'AdhocJob', role: 'web', instances: 1, cpus: '2' }, /^none of 2 nodes fits/],
 ])(
   "kubectl describe, mezzo job why and the console's job page give the same reason for a pending job: %j",
   async (asked, reason) => {

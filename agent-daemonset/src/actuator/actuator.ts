@@ -258,7 +258,7 @@ export class Actuator {
     // Logged once, not four times a second.
     if (this.#refusedMs === undefined)
       log.warn(
-        'CPU limits cannot be written, so nothing is lent; run as root, with the cgroups of Pods mounted writable',
+        'CPU limits cannot be written, so no idle CPU is offered; run as root, with the cgroups of Pods mounted writable',
         { cgroup, code },
       );
     this.#refusedMs = clock.monotonicMs();

@@ -16,7 +16,7 @@ test.each([
   { name: 'stays while enough is idle', wasPressed: false, used: 1200, idle: 150, next: 1200 },
   { name: 'is cut to leave a tenth idle', wasPressed: false, used: 1200, idle: 0, next: 1000 },
   {
-    name: 'falls to a quarter if owners took that room too',
+    name: 'falls to a quarter if owners took that capacity too',
     wasPressed: true,
     used: 1200,
     idle: 0,
@@ -125,7 +125,7 @@ test.each<Case>([
   { name: 'an owner starves and nothing limited them', budget: null, owner: [500, 400], idle: 2000, next: 800 },
   { name: 'an owner starves and they exceed the budget', owner: [500, 400], idle: 2000, used: 2000, next: 960 },
   { name: 'an owner waits and the idle time is unknown', owner: [100, 100], next: 250 },
-  { name: 'an owner waits and less than half of the room is idle', owner: [100, 100], idle: 199, next: 799 },
+  { name: 'an owner waits and less than half of the capacity is idle', owner: [100, 100], idle: 199, next: 799 },
   { name: 'they use almost nothing', owner: [100, 100], idle: 0, used: 100, next: 40 },
 ])('borrowers are cut back if $name', (given) => {
   expect(decide(given)).toMatchObject({ budgetMillis: given.next, hasOwnerWaited: true, wasPressed: true });
@@ -135,7 +135,7 @@ test.each<Case>([
 test.each<Case>([
   { name: 'the owner does not always have work', owner: [500, 399], idle: 2000, next: 1200 },
   { name: 'the owner gets what it requested', owner: [1000, 400], idle: 2000, next: 1200 },
-  { name: 'half of the room is idle', owner: [100, 100], idle: 200, next: 1200 },
+  { name: 'half of the capacity is idle', owner: [100, 100], idle: 200, next: 1200 },
   { name: 'the borrowers have not run', owner: [500, 400], idle: 0, areActive: false, next: 1200 },
   { name: 'the calm has been too short', calmMs: CALM_MS - 1, idle: 2000, next: 1200 },
   { name: 'an owner waited earlier', hasOwnerWaited: true, idle: 2000, next: 1200 },

@@ -46,7 +46,9 @@ export class LendingStatusWriter {
     const code = write(`${status} ${this.#count}${more}\n`);
     // Logged once, not every two seconds while the disk is full.
     if (code !== undefined && this.#isWritten)
-      log.warn('lending status not written, so the node agent lends nothing', { code });
+      log.warn('status of the actuator not written, so the node agent offers no idle CPU', {
+        code,
+      });
     this.#isWritten = code === undefined;
   }
 }

@@ -123,7 +123,7 @@ describe('the link from the agent to the operator', () => {
     await until('the refusal', () => stream.ended !== undefined);
     expect(stream).toEqual({
       opened: false,
-      ended: expect.stringMatching(/403: .*does not belong to the agent on node 'node-2'/),
+      ended: expect.stringMatching(/403: .*does not belong to the node agent on node 'node-2'/),
     });
     expect(await link.call({ ...CALL, node: 'node-2' })).toBeUndefined();
     expect(faults).toEqual([expect.stringMatching(/403: .*on node 'node-2'/)]);

@@ -133,7 +133,7 @@ describe('the amount of lendable memory', () => {
 
   test.each<[string, Partial<MemoryConfig>, number]>([
     ['a margin above the highest use', { marginPercent: 50 }, 5],
-    ['room for new heights', { roomPercent: 25 }, 2],
+    ['capacity for new heights', { roomPercent: 25 }, 2],
   ])('memory reserved for owners includes %s', (_what, config, gib) => {
     expect(new Run(config).lends()).toBe(gib);
   });

@@ -265,9 +265,9 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: More is guaranteed to roles than the live agents have.
+          summary: More is guaranteed to roles than the live nodes have.
           description: >-
-            The guarantees of all roles add up to more than the agents have: if all roles use theirs,
+            The guarantees of all roles add up to more than the nodes have: if all roles use theirs,
             some get less.
           runbook: docs/guide/alerts.md#guaranteesabovecapacity
       - alert: GuaranteeUnmet
@@ -279,7 +279,7 @@ groups:
           summary: '{{ $value }} tasks of role {{ $labels.role }} wait for resources that are guaranteed.'
           description: >-
             For ten minutes {{ $value }} tasks of role {{ $labels.role }}, or of roles below it, have been
-            pending although the guarantee of its quota has room for them.
+            pending although the guarantee of its quota covers them.
           runbook: docs/guide/alerts.md#guaranteeunmet
       - alert: RoleStarved
         expr: >-
@@ -331,7 +331,7 @@ groups:
         annotations:
           summary: Role {{ $labels.role }} waits for its guarantee in pool {{ $labels.pool }}.
           description: >-
-            For ten minutes {{ $value }} tasks of the role, or of roles below it, have been pending although that guarantee has room for them.
+            For ten minutes {{ $value }} tasks of the role, or of roles below it, have been pending although that guarantee covers them.
           runbook: docs/guide/alerts.md#guaranteeunmet
       - alert: PoolGuaranteesAboveCapacity
         expr: >-
@@ -340,7 +340,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: More {{ $labels.resource }} is guaranteed in pool {{ $labels.pool }} than its live agents have.
+          summary: More {{ $labels.resource }} is guaranteed in pool {{ $labels.pool }} than its live nodes have.
           description: >-
             If all roles use their guarantees in pool {{ $labels.pool }}, some get less.
           runbook: docs/guide/alerts.md#guaranteesabovecapacity
@@ -386,10 +386,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Production instances wait {{ $value | humanizeDuration }} for an agent.
+          summary: Production instances wait {{ $value | humanizeDuration }} for a node.
           description: >-
             Half of the production instances that started within an hour had waited {{ $value |
-            humanizeDuration }} or longer for an agent. The objective is 30 seconds.
+            humanizeDuration }} or longer for a node. The objective is 30 seconds.
           runbook: docs/guide/alerts.md#slowassignment
       - alert: SlowStart
         expr: >-
@@ -426,7 +426,7 @@ groups:
         annotations:
           summary: '{{ printf "%.0f" $value }} preemptions in 15 minutes.'
           description: >-
-            In 15 minutes tasks were stopped {{ printf "%.0f" $value }} times to make room for others, more than
+            In 15 minutes tasks were stopped {{ printf "%.0f" $value }} times to free capacity for others, more than
             once for every ten running tasks.
           runbook: docs/guide/alerts.md#preemptionstorm
       - alert: RevocableWithdrawn
@@ -437,10 +437,10 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: Revocable tasks hold {{ printf "%.3g" $value }} cores more than is lent.
+          summary: Revocable tasks hold {{ printf "%.3g" $value }} cores more than the nodes offer.
           description: >-
             For ten minutes revocable tasks have held {{ printf "%.3g" $value }} cores more than the
-            agents lend: the owners need them back. The tasks slow down, and no new ones start.
+            nodes offer: the owners need them back. The tasks slow down, and no new ones start.
           runbook: docs/guide/alerts.md#revocablewithdrawn
       - alert: RevocableMemoryWithdrawn
         expr: >-
@@ -450,10 +450,10 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: Revocable tasks hold {{ $value | humanize1024 }}B of memory more than is lent.
+          summary: Revocable tasks hold {{ $value | humanize1024 }}B of memory more than the nodes offer.
           description: >-
             For ten minutes revocable tasks have held {{ $value | humanize1024 }}B of memory more than the
-            agents lend: the owners need it back. Where a node runs short of memory these tasks are killed.
+            nodes offer: the owners need it back. Where a node runs short of memory these tasks are killed.
           runbook: docs/guide/alerts.md#revocablememorywithdrawn
       - alert: EstimateViolated
         expr: >-
@@ -463,7 +463,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: On node {{ $labels.node }} owners needed capacity that was lent.
+          summary: On node {{ $labels.node }} owners needed capacity that revocable Pods were using.
           description: >-
             In {{ $value | humanizePercentage }} of the samples of an hour the owners on node {{
             $labels.node }} used more CPU or memory than the estimates had kept for them.

@@ -48,7 +48,7 @@ tests:
           - exp_labels: {severity: warning, role: eng}
             exp_annotations:
               summary: 3 tasks of role eng wait for resources that are guaranteed.
-              description: For ten minutes 3 tasks of role eng, or of roles below it, have been pending although the guarantee of its quota has room for them.
+              description: For ten minutes 3 tasks of role eng, or of roles below it, have been pending although the guarantee of its quota covers them.
               runbook: docs/guide/alerts.md#guaranteeunmet
       - {eval_time: 45m, alertname: GuaranteeUnmet, exp_alerts: []}
 
@@ -94,8 +94,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
-              summary: More is guaranteed to roles than the live agents have.
-              description: 'The guarantees of all roles add up to more than the agents have: if all roles use theirs, some get less.'
+              summary: More is guaranteed to roles than the live nodes have.
+              description: 'The guarantees of all roles add up to more than the nodes have: if all roles use theirs, some get less.'
               runbook: docs/guide/alerts.md#guaranteesabovecapacity
       - {eval_time: 45m, alertname: GuaranteesAboveCapacity, exp_alerts: []}
 
@@ -111,8 +111,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, resource: gpus}
             exp_annotations:
-              summary: More is guaranteed to roles than the live agents have.
-              description: 'The guarantees of all roles add up to more than the agents have: if all roles use theirs, some get less.'
+              summary: More is guaranteed to roles than the live nodes have.
+              description: 'The guarantees of all roles add up to more than the nodes have: if all roles use theirs, some get less.'
               runbook: docs/guide/alerts.md#guaranteesabovecapacity
       - {eval_time: 45m, alertname: GuaranteesAboveCapacity, exp_alerts: []}
 
@@ -144,6 +144,6 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: 60 preemptions in 15 minutes.
-              description: In 15 minutes tasks were stopped 60 times to make room for others, more than once for every ten running tasks.
+              description: In 15 minutes tasks were stopped 60 times to free capacity for others, more than once for every ten running tasks.
               runbook: docs/guide/alerts.md#preemptionstorm
       - {eval_time: 50m, alertname: PreemptionStorm, exp_alerts: []}

@@ -58,7 +58,7 @@ tests:
           - exp_labels: {severity: warning, pool: h100, role: b}
             exp_annotations:
               summary: Role b waits for its guarantee in pool h100.
-              description: For ten minutes 8 tasks of the role, or of roles below it, have been pending although that guarantee has room for them.
+              description: For ten minutes 8 tasks of the role, or of roles below it, have been pending although that guarantee covers them.
               runbook: docs/guide/alerts.md#guaranteeunmet
       - {eval_time: 45m, alertname: PoolGuaranteeUnmet, exp_alerts: []}
       - {eval_time: 14m, alertname: PoolGuaranteesAboveCapacity, exp_alerts: []}
@@ -67,7 +67,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, pool: h100, resource: gpus}
             exp_annotations:
-              summary: More gpus is guaranteed in pool h100 than its live agents have.
+              summary: More gpus is guaranteed in pool h100 than its live nodes have.
               description: If all roles use their guarantees in pool h100, some get less.
               runbook: docs/guide/alerts.md#guaranteesabovecapacity
       - {eval_time: 45m, alertname: PoolGuaranteesAboveCapacity, exp_alerts: []}

@@ -20,8 +20,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
-              summary: Production instances wait 45s for an agent.
-              description: Half of the production instances that started within an hour had waited 45s or longer for an agent. The objective is 30 seconds.
+              summary: Production instances wait 45s for a node.
+              description: Half of the production instances that started within an hour had waited 45s or longer for a node. The objective is 30 seconds.
               runbook: docs/guide/alerts.md#slowassignment
       - eval_time: 50m
         alertname: SlowStart

@@ -42,8 +42,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: info}
             exp_annotations:
-              summary: Revocable tasks hold 2 cores more than is lent.
-              description: 'For ten minutes revocable tasks have held 2 cores more than the agents lend: the owners need them back. The tasks slow down, and no new ones start.'
+              summary: Revocable tasks hold 2 cores more than the nodes offer.
+              description: 'For ten minutes revocable tasks have held 2 cores more than the nodes offer: the owners need them back. The tasks slow down, and no new ones start.'
               runbook: docs/guide/alerts.md#revocablewithdrawn
       - {eval_time: 40m, alertname: RevocableWithdrawn, exp_alerts: []}
 
@@ -61,8 +61,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: info}
             exp_annotations:
-              summary: Revocable tasks hold 2GiB of memory more than is lent.
-              description: 'For ten minutes revocable tasks have held 2GiB of memory more than the agents lend: the owners need it back. Where a node runs short of memory these tasks are killed.'
+              summary: Revocable tasks hold 2GiB of memory more than the nodes offer.
+              description: 'For ten minutes revocable tasks have held 2GiB of memory more than the nodes offer: the owners need it back. Where a node runs short of memory these tasks are killed.'
               runbook: docs/guide/alerts.md#revocablememorywithdrawn
       - {eval_time: 40m, alertname: RevocableMemoryWithdrawn, exp_alerts: []}
 
@@ -79,7 +79,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, node: n1}
             exp_annotations:
-              summary: On node n1 owners needed capacity that was lent.
+              summary: On node n1 owners needed capacity that revocable Pods were using.
               description: In 5% of the samples of an hour the owners on node n1 used more CPU or memory than the estimates had kept for them.
               runbook: docs/guide/alerts.md#estimateviolated
       - {eval_time: 190m, alertname: EstimateViolated, exp_alerts: []}

@@ -75,10 +75,10 @@ export function decideNewlyGated({
       }))
       .filter(({ limits }) => Object.keys(limits).length > 0);
     if (short.length === 0)
-      return { where, detail: `the limits of role ${role} have room for its Pods` };
+      return { where, detail: `the limits of role ${role} are high enough for its Pods` };
     return {
       where,
-      detail: `the limit of role ${short.map(({ quota }) => quota.spec.role).join(' and ')} has no room for its Pods, so new ones will wait`,
+      detail: `the limit of role ${short.map(({ quota }) => quota.spec.role).join(' and ')} is too low for its Pods, so new ones will wait`,
       command: short
         .map(({ quota, limits }) => patchCommand('mquota', quota.metadata.name, { limits }))
         .join(' && '),

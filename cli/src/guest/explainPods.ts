@@ -66,7 +66,7 @@ export function explainPods({ pods, ...facts }: PodFacts): string {
     const burst = facts.sets.find(({ status }) => status?.burst?.phase === 'Running')?.status
       ?.burst;
     const until = burst
-      ? `; its burst keeps fair shares from taking its room until ${burst.until}`
+      ? `; its burst keeps fair shares from taking its capacity until ${burst.until}`
       : '';
     return `no Pod waits for a node (${counts.join(', ') || 'it has no Pods now'})${until}`;
   }

@@ -38,7 +38,7 @@ const OBJECTS: Readonly<Record<string, readonly object[]>> = {
   'podsets.mezzo.dev': [
     object('mezzo.dev/v1alpha1', 'PodSet/a', {
       spec: { owner: { kind: 'Deployment', name: 'web' }, role: 'shop/web', tier: 'production' },
-      status: { pending: { instances: 1, summary: 'no agent fits' } },
+      status: { pending: { instances: 1, summary: 'no node fits' } },
     }),
   ],
   'deployments.apps': [object('apps/v1', 'Deployment/web', { spec: { replicas: 2 } })],
@@ -100,7 +100,7 @@ test.each([
 });
 
 test.each([
-  ['deploy/web', /^Deployment web: 1\/2 running, role shop\/web.*no agent fits.*web-a node-1/s],
+  ['deploy/web', /^Deployment web: 1\/2 running, role shop\/web.*no node fits.*web-a node-1/s],
   ['cronjob/web', /^CronJob web: schedule @daily.*web-1 Job/s],
   ['tune', /^RayJob tune: 1\/1 running.*head node-1/s],
 ])('job status %s', async (name, text) => {

@@ -55,11 +55,11 @@ const OBJECTS: Readonly<Record<string, readonly object[]>> = {
     },
     {
       spec: { owner: { kind: 'Deployment', name: 'front' } },
-      status: { pending: { instances: 1, summary: 'essential Pods hold the room' } },
+      status: { pending: { instances: 1, summary: 'essential Pods hold the capacity' } },
     },
     {
       spec: { owner: { kind: 'Deployment', name: 'web' } },
-      status: { pending: { instances: 2, summary: 'no agent fits' } },
+      status: { pending: { instances: 2, summary: 'no node fits' } },
     },
   ],
   events: [
@@ -78,12 +78,12 @@ const cluster = {
 test.each([
   [
     'deployments.apps/web',
-    '2 Pods wait: no agent fits\n1 Pod waits for the scheduling gate example.com/other',
+    '2 Pods wait: no node fits\n1 Pod waits for the scheduling gate example.com/other',
   ],
-  ['pod/web-b', '1 Pod waits: no agent fits'],
+  ['pod/web-b', '1 Pod waits: no node fits'],
   ['web-a', 'no Pod waits for a node (1 Running)'],
   ['sts/db', '1 Pod waits for kube-scheduler, not for Mezzo'],
-  ['deployment/front', '1 Pod waits: essential Pods hold the room'],
+  ['deployment/front', '1 Pod waits: essential Pods hold the capacity'],
   ['deployment/counted', '1 Pod waits for kube-scheduler, not for Mezzo: 0/3 nodes'],
   ['build', '1 Pod waits: its gang is incomplete'],
   ['job/train', 'no Pod waits for a node (1 Pending)\nmember train-a is stuck'],
@@ -108,8 +108,8 @@ test.each(['Job', 'AdhocJob'])(
   'a %s far behind gets the details of the oldest one of its size',
   async (kind) => {
     const rows = [
-      { name: 'large', cpu: '3', summary: 'no agent has 3 cpus', since: '2026-01-01' },
-      { name: 'second', cpu: '1', summary: 'no room', since: '2026-01-03' },
+      { name: 'large', cpu: '3', summary: 'no node has 3 cpus', since: '2026-01-01' },
+      { name: 'second', cpu: '1', summary: 'no capacity', since: '2026-01-03' },
       { name: 'first', cpu: '1', summary: 'at its limit', since: '2026-01-02' },
       {
         name: 'last',

@@ -24,7 +24,7 @@ export const forAll = (paths: string, text: string): UnsupportedFields['advice']
 
 export const ALERTS = 'Mezzo sends no email: name a webhook in spec.notify';
 export const LOST_AGENT =
-  'ignored: tasks on a lost agent are replaced after five minutes, which is an operator setting';
+  'ignored: tasks on a lost node are replaced after five minutes, which is an operator setting';
 export const RESTART_BACKOFF = 'ignored: Mezzo uses its own restart back-off';
 
 const UNKNOWN = 'unknown, so without effect';

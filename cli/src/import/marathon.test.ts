@@ -244,7 +244,7 @@ test.each([
   [{ killSelection: 'OLDEST_FIRST' }, 'killSelection: '],
   [
     { unreachableStrategy: { inactiveAfterSeconds: 60 } },
-    'unreachableStrategy: ignored: tasks on a lost agent',
+    'unreachableStrategy: ignored: tasks on a lost node',
   ],
   [docker({ pullConfig: { secret: 'x' } }), 'container.docker.pullConfig: make a pull secret'],
   [

@@ -27,7 +27,7 @@ const KNOWN: UnsupportedFields = {
     acceptedResourceRoles: 'the role of the job decides what it may use',
     tty: 'tasks run without a terminal',
     residency:
-      'an instance waits for the agent of its volume without a time limit; delete its claim to start it elsewhere with an empty volume',
+      'an instance waits for the node of its volume without a time limit; delete its claim to start it elsewhere with an empty volume',
     killSelection: 'Mezzo chooses which instances to stop when scaling down',
     unreachableStrategy: LOST_AGENT,
     pullConfig: 'make a pull secret and name it in template.imagePullSecrets',

@@ -33,7 +33,9 @@ export function marathonConstraint(
       `GROUP_BY became a fixed limit per ${field}: raise it in spec.constraints when you add instances`,
     );
   if (BUILT_IN_ATTRIBUTES[field] === undefined)
-    findings.note(`nodes need a label ${field}, or their agents need an attribute with that name`);
+    findings.note(
+      `nodes need a label ${field}, or their Agent objects need an attribute with that name`,
+    );
   return [{ attribute, ...rule }];
 }
 

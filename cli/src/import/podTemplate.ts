@@ -19,7 +19,7 @@ export function podTemplateOf(
   const spec = { ...pod.all() };
   for (const field of PLACED_BY_OTHERS) {
     if (pod.has(field) && pod.peek(field) !== 'default-scheduler')
-      findings.note(`${field} is left out: Mezzo chooses the agent`);
+      findings.note(`${field} is left out: Mezzo chooses the node`);
     delete spec[field];
   }
   const containers = pod.objects('containers');

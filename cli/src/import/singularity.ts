@@ -34,7 +34,8 @@ const KNOWN: UnsupportedFields = {
       'use spec.update.watchSeconds',
     ),
     ...forAll('owners emailConfigurationOverrides', ALERTS),
-    scheduledExpectedRuntimeMillis: 'no notice is sent about a slow run; maxRunSeconds stops it',
+    scheduledExpectedRuntimeMillis:
+      'no notification is sent about a slow run; maxRunSeconds stops it',
     ...forAll(
       'group groups readOnlyGroups readWriteGroups actionPermissions',
       'use RBAC in the namespace of the job to control who may change it',
@@ -283,7 +284,7 @@ function constraintsOf(request: Fields, findings: Findings): readonly object[] {
   const placement = request.text('slavePlacement') ?? request.text('agentPlacement') ?? '';
   if (placement.startsWith('SPREAD_ALL'))
     findings.note(
-      `${placement}: the number of instances is now fixed; use spec.perAgent for one on each agent`,
+      `${placement}: the number of instances is now fixed; use spec.perAgent for one on each node`,
     );
   return [
     ...Object.entries(needed).map(([attribute, value]) => ({

@@ -28,7 +28,7 @@ export const scale: DecideChange = ({ spec }, { args: [count = ''] }) => {
   const instances = wholeNumber(count, 0);
   if (spec.perAgent === true)
     throw new Error(
-      'the job runs one instance per matching agent (spec.perAgent); change its constraints or node selector instead',
+      'the job runs one instance per matching node (spec.perAgent); change its constraints or node selector instead',
     );
   return {
     patch: { spec: { instances } },

@@ -9,7 +9,7 @@ import { countOf } from './changes.ts';
  */
 export function effectOf(before: JobObject | undefined, after: JobObject): string {
   if (isPerAgent(after))
-    return `${before === undefined ? 'is new' : restartOf(before, after)}; one instance runs on each matching agent`;
+    return `${before === undefined ? 'is new' : restartOf(before, after)}; one instance runs on each matching node`;
   const wanted = after.spec.instances ?? 1;
   if (before === undefined) return `is new: ${countOf(wanted)} will start`;
   if (after.kind !== 'ServiceJob') return 'its tasks continue unchanged';

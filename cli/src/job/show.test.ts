@@ -14,7 +14,7 @@ const job = (message: string, summary?: string): JobObject => ({
 
 test.each([
   ['runs', '2 of 2 instances run', undefined, '2 of 2 instances run'],
-  ['waits', '0 of 2 run, 2 wait: no room', 'no room', '0 of 2 run, 2 wait: no room'],
+  ['waits', '0 of 2 run, 2 wait: no capacity', 'no capacity', '0 of 2 run, 2 wait: no capacity'],
   [
     'backs off: the condition does not say until when',
     '0 of 2 run, 2 wait: backing off; exit code 3',
@@ -22,20 +22,23 @@ test.each([
     '0 of 2 run, 2 wait: backing off; next try at 2026-01-01T00:00:30Z; exit code 3',
   ],
   [
-    'waits for room after a failed update, which is all that its condition says',
+    'waits for capacity after a failed update, which is all that its condition says',
     '1 of 3 run; the update failed',
-    'none of 2 agents fits; 2 agents have too little $& free',
-    '1 of 3 run; the update failed\n2 wait: none of 2 agents fits; 2 agents have too little $& free',
+    'none of 2 nodes fits; 2 nodes have too little $& free',
+    '1 of 3 run; the update failed\n2 wait: none of 2 nodes fits; 2 nodes have too little $& free',
   ],
 ])('mezzo job why explains a job that %s', (_what, message, summary, text) => {
   expect(explainJob(job(message, summary))).toBe(text);
 });
 
 test('mezzo job why adds the place in the queue', () => {
-  const waiting = job('no room');
-  const status = { ...waiting.status, pending: { instances: 1, summary: 'no room', position: 3 } };
+  const waiting = job('no capacity');
+  const status = {
+    ...waiting.status,
+    pending: { instances: 1, summary: 'no capacity', position: 3 },
+  };
   expect(explainJob({ ...waiting, status })).toBe(
-    'no room\nthe job is number 3 in the queue of its role',
+    'no capacity\nthe job is number 3 in the queue of its role',
   );
 });
 

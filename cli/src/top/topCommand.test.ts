@@ -29,7 +29,7 @@ const VIEWS: { readonly [path: string]: object } = {
         job: 'web',
         kind: 'Deployment',
         tasks: 1,
-        gated: { pods: 2, why: 'no agent fits' },
+        gated: { pods: 2, why: 'no node fits' },
         sizing: { requested: used, peak: { cpus: '200m' }, suggested: { cpus: '230m' } },
       },
     ],
@@ -105,7 +105,7 @@ test.each([
 
 test.each([
   [['-n', 'closed'], 'no job has tasks here'],
-  [['agents', '-n', 'apps'], 'no agents'],
+  [['agents', '-n', 'apps'], 'no nodes'],
 ])('%j reports that the service account can list only some of the objects', async (args, none) => {
   expect(await top(...args)).toMatchObject({
     code: 0,
@@ -124,7 +124,7 @@ test.each([
 });
 
 test.each([
-  ['jobs', /\n\nDeployment shop\/web: 2 Pods wait: no agent fits\n$/],
+  ['jobs', /\n\nDeployment shop\/web: 2 Pods wait: no node fits\n$/],
   ['sizes', /web +Deployment +1 +1 +200m +230m /],
 ])('top %s shows a Deployment', async (view, text) => {
   expect((await top(view, '-n', 'shop')).stdout).toMatch(text);

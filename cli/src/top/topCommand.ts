@@ -198,7 +198,7 @@ async function topAgents({ call, order }: TopRequest): Promise<Answer> {
   const uses = usesOf(rows, itself, order);
   const text =
     uses.length === 0
-      ? remark(`no agents${proviso}`, call.style)
+      ? remark(`no nodes${proviso}`, call.style)
       : formatUses(AGENT_COLUMNS, uses, call.style);
   const sums = formatNodeSums(rows, call.style);
   return { text: [text, ...sums].join('\n\n'), data: uses.map(({ of }) => of) };

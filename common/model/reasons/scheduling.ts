@@ -29,7 +29,7 @@ export const SCHEDULING_REASONS = [
   {
     title: 'Getting and losing capacity',
     where:
-      'These events appear on a workload that needs capacity, or that loses capacity to another workload. A [migration](../concepts/moves.md) is called a move in the reasons, and [reserving capacity for a pending Pod](../concepts/large-pods.md) is called gathering.',
+      'These events appear on a workload that needs capacity, or that loses capacity to another workload. Those whose names begin with `Gathering` are about [reserving capacity for a pending Pod](../concepts/large-pods.md).',
     reasons: {
       PreemptionStarted: 'Mezzo is evicting other Pods so that this workload can start.',
       PreemptionCompleted: 'The instance got the capacity that the preemption freed.',

@@ -56,7 +56,7 @@ const adhocRules: readonly CelRule[] = [
   {
     rule: '!has(self.perAgent) || !self.perAgent || self.instances == 1',
     message:
-      'cannot be combined with perAgent, which runs one instance on each matching agent; remove instances, or set parallelism to limit how many run at the same time',
+      'cannot be combined with perAgent, which runs one instance on each matching node; remove instances, or set parallelism to limit how many run at the same time',
     fieldPath: '.instances',
   },
   volumesHaveSource(),

@@ -94,7 +94,7 @@ export const AgentStatus = StatusBase.extend({
   offered: ResourceAmounts.optional().describe('Resources in outstanding offers.'),
   revocable: z
     .object({
-      cpuMillis: count('Idle milli-CPUs. spec.overcommit limits how many of them are lent.'),
+      cpuMillis: count('Idle milli-CPUs. spec.overcommit limits how many of them are offered.'),
       memoryBytes: z
         .int()
         .min(0)
@@ -109,7 +109,7 @@ export const AgentStatus = StatusBase.extend({
         .boolean()
         .optional()
         .describe(
-          "True while the node's actuator can throttle revocable Pods. Otherwise Mezzo's own revocable tasks start there with a CPU limit of what they borrow.",
+          "True while the node's actuator can throttle revocable Pods. Otherwise Mezzo's own revocable tasks start there with a CPU limit of the idle CPU that they request.",
         ),
     })
     .optional()

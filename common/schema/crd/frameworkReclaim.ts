@@ -92,7 +92,7 @@ export const FrameworkReclaim = z
       .boolean()
       .optional()
       .describe(
-        'True if a task of the framework has finished by itself. Mezzo then expects its other tasks to end too, when it gathers capacity for a large Pod.',
+        'True if a task of the framework has finished by itself. Mezzo then expects its other tasks to end too, when it reserves capacity for a large Pod.',
       ),
     backOffs: z
       .array(ReclaimBackOff)

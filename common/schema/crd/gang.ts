@@ -67,11 +67,11 @@ const sharedRules = [
   ),
   gangRule(
     "!has(self.tier) || self.tier != 'revocable'",
-    'cannot be combined with tier revocable, as agents revoke tasks one by one; use tier preemptible',
+    'cannot be combined with tier revocable, as nodes revoke tasks one by one; use tier preemptible',
   ),
   gangRule(
     '!has(self.perAgent) || !self.perAgent',
-    'cannot be combined with perAgent, whose instances come and go with the agents; remove one of them',
+    'cannot be combined with perAgent, whose instances come and go with the nodes; remove one of them',
   ),
 ];
 

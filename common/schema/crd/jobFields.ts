@@ -63,7 +63,7 @@ export const templateRules: readonly CelRule[] = [
     rule:
       '!has(self.template) || !has(self.template.borrowsMemory) || !self.template.borrowsMemory || ' +
       "(has(self.tier) && self.tier == 'revocable')",
-    message: 'may be true only when tier is revocable; other tiers cannot borrow memory',
+    message: 'may be true only when tier is revocable; other tiers cannot use idle memory',
     fieldPath: '.template.borrowsMemory',
   },
 ];

@@ -143,7 +143,7 @@ const Spec = z
         {
           rule: "!has(self.nodeName) || self.nodeName == ''",
           message:
-            'Mezzo chooses the agent; leave it out, and use constraints of the job, such as {attribute: hostname, operator: In, values: [a]}',
+            'Mezzo chooses the node; leave it out, and use constraints of the job, such as {attribute: hostname, operator: In, values: [a]}',
           fieldPath: '.nodeName',
         },
         {

@@ -169,7 +169,7 @@ test('reports a job that has been pending for five minutes, unless it is paused'
 });
 
 test('shows the reason from the status of a pending job', () => {
-  const why = 'none of 3 agents has 2 gpus';
+  const why = 'none of 3 nodes has 2 gpus';
   expect(problems({ jobs: [waiting('a', 1, 9, { why })] })).toMatchObject([{ text: why }]);
 });
 
@@ -214,7 +214,7 @@ test('groups jobs by the limit that the scheduler names, however full their role
   const jobs = [
     waiting('a', 7, 6, { why }),
     waiting('b', 1, 9, { why }),
-    waiting('c', 1, 7, { role: 'ops', why: 'none of 3 agents fits' }),
+    waiting('c', 1, 7, { role: 'ops', why: 'none of 3 nodes fits' }),
   ];
   const roles = [
     role('eng', { limit: { cpus: 1_000 }, consumed: { cpus: 500 } }),
@@ -302,8 +302,8 @@ test.each([
   [NOW, {}, [['Rollout stuck', 'a Pod does not become ready']]],
   [
     NOW,
-    { why: 'no room', waitingSince: 0, counts: { pending: 1 } },
-    [['Rollout stuck', 'no room']],
+    { why: 'no capacity', waitingSince: 0, counts: { pending: 1 } },
+    [['Rollout stuck', 'no capacity']],
   ],
 ])('reports a rollout once, when it is stuck (row %#)', (stuckAt, more, expected) => {
   const guests = { isAdmitted: true, sets: [], rollout: { stuckAt } };

@@ -76,7 +76,7 @@ const BORROWED = { ...LENDS, revocable: { cpus: 2_000 } };
 const MEASURED = { ...BORROWED, used: { cpus: 2_500 }, borrowers: { used: { cpus: 1_500 } } };
 
 test.each([
-  ['nothing is lent or borrowed', [{}], null],
+  ['no idle CPU is offered or borrowed', [{}], null],
   ['nobody borrows', [LENDS], { lent: 3_000, borrowed: 0, used: 0, unmeasured: 0 }],
   [
     'owners use CPU too',

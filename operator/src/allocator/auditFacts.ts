@@ -14,10 +14,10 @@ export function faultOnAgent(core: Core, { agent, allocations }: AgentFacts): st
   if (agent === undefined) return undefined;
   const { agents, buckets, space } = core.ledger;
   const row = agents.find(agent.id);
-  if (row === undefined) return `agent ${agent.id} is not in the ledger`;
+  if (row === undefined) return `node ${agent.id} is not in the ledger`;
   const pool = poolOf({ pool: core.ledger.pools.of(row)?.spec }).name;
   if (pool !== poolOf(agent).name)
-    return `agent ${agent.id} is in pool ${pool}, not ${poolOf(agent).name}`;
+    return `node ${agent.id} is in pool ${pool}, not ${poolOf(agent).name}`;
   const sums = { total: {}, taken: {}, lent: {} } as Record<'total' | 'taken' | 'lent', Sum>;
   for (let bucket = agents.firstBucket[row] as number; bucket !== NONE; ) {
     const isLent = buckets.kind[bucket] === BucketKind.revocable;
@@ -34,9 +34,9 @@ export function faultOnAgent(core: Core, { agent, allocations }: AgentFacts): st
   const taken = sumOf(taking.map((allocation) => allocation.resources));
   const lent = sumOf(taking.map((allocation) => allocation.revocable));
   return (
-    difference(`agent ${agent.id}: its total`, sums.total, agent.total) ??
-    difference(`agent ${agent.id}: what is taken`, sums.taken, taken) ??
-    difference(`agent ${agent.id}: what is lent`, sums.lent, lent)
+    difference(`node ${agent.id}: its total`, sums.total, agent.total) ??
+    difference(`node ${agent.id}: what is taken`, sums.taken, taken) ??
+    difference(`node ${agent.id}: what is lent`, sums.lent, lent)
   );
 }
 

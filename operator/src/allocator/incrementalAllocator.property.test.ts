@@ -370,7 +370,7 @@ describe('the incremental allocator', () => {
     expect(allocator.faultOn(id)).toBeUndefined();
     expect(allocator.faultsOfFrameworks()).toEqual([]);
     allocator.noteOffers(id, facts(5));
-    expect(allocator.faultOn(id)).toBe('agent A1: what is taken, cpus: 3, not 5');
+    expect(allocator.faultOn(id)).toBe('node A1: what is taken, cpus: 3, not 5');
     expect(allocator.faultsOfFrameworks()).toEqual(['F1 in a, cpus: 3, not 5']);
   });
 });

@@ -59,7 +59,7 @@ test.each<Row>([
     gets: 12,
   },
   {
-    name: 'the room of borrowers keeps the guarantee',
+    name: 'the capacity of borrowers keeps the guarantee',
     policies: [PARENT],
     running: { 'p/b': 7 },
     role: 'c',
@@ -67,7 +67,7 @@ test.each<Row>([
     gets: 4,
   },
   {
-    name: 'the room of tasks that cannot be reclaimed does not',
+    name: 'the capacity of tasks that cannot be reclaimed does not',
     policies: [PARENT],
     running: { d: 3 },
     role: 'c',
@@ -75,7 +75,7 @@ test.each<Row>([
     gets: 1,
   },
   {
-    name: "an outsider's borrowed room keeps the guarantee for a sibling's production",
+    name: "an outsider's borrowed capacity keeps the guarantee for a sibling's production",
     policies: [TOP, PARENT],
     running: { d: 7 },
     role: 'p/b',
@@ -83,7 +83,7 @@ test.each<Row>([
     gets: 4,
   },
   {
-    name: 'the room of each borrower counts once',
+    name: 'the capacity of each borrower counts once',
     policies: [TOP, PARENT],
     running: { 'p/c': 3, d: 4 },
     role: 'p/b',
@@ -91,7 +91,7 @@ test.each<Row>([
     gets: 4,
   },
   {
-    name: "an outsider's room does not keep it without reclaim at its level",
+    name: "an outsider's capacity does not keep it without reclaim at its level",
     policies: [PARENT],
     running: { d: 3 },
     role: 'p/b',
@@ -99,7 +99,7 @@ test.each<Row>([
     gets: 1,
   },
   {
-    name: "an outsider's room does not keep it across a gap",
+    name: "an outsider's capacity does not keep it across a gap",
     policies: [TOP],
     running: { d: 3 },
     role: 'p/b',
@@ -107,7 +107,7 @@ test.each<Row>([
     gets: 1,
   },
   {
-    name: "an outsider's room does not keep it below a limit of the parent",
+    name: "an outsider's capacity does not keep it below a limit of the parent",
     policies: [TOP, { ...PARENT, limits: { cpus: 10 } }],
     running: { d: 7 },
     role: 'p/b',

@@ -132,7 +132,7 @@ test.each<KeptCase>([
   { name: 'backs no cluster guarantee', roles: [IN_X, FOR_B], gets: 2 },
   { name: 'backs none for its owner either', roles: [IN_X, FOR_B], need: { role: C }, gets: 2 },
   {
-    name: 'backs none among tainted agents',
+    name: 'backs none among tainted nodes',
     roles: [IN_X, FOR_B],
     x: TAINTED,
     y: TAINTED,
@@ -140,11 +140,11 @@ test.each<KeptCase>([
   },
   { name: 'is not met by use elsewhere', roles: [IN_X, FOR_B], onY: [{ role: C }], gets: 0 },
   { name: 'overlaps with a cluster guarantee', roles: [{ ...IN_X, guarantees: EIGHT }], gets: 8 },
-  { name: 'keeps no untainted room if tainted', roles: [IN_X, FOR_B], x: TAINTED, gets: 2 },
+  { name: 'keeps no untainted capacity if tainted', roles: [IN_X, FOR_B], x: TAINTED, gets: 2 },
   { name: 'stays below a limit', roles: [IN_X, LIMIT], x: TAINTED, gets: 2 },
   { name: 'leaves the limit to its owner', roles: [IN_X, LIMIT], need: { role: C }, gets: 8 },
   { name: 'keeps nothing if full', roles: [IN_X, LIMIT], onX: fourOf('production'), gets: 8 },
-  { name: 'keeps nothing without agents', roles: [IN_X, LIMIT], x: { pool: Y }, gets: 8 },
+  { name: 'keeps nothing without nodes', roles: [IN_X, LIMIT], x: { pool: Y }, gets: 8 },
   {
     name: 'is lent',
     roles: [LENT, IN_X, { ...LENDER, ...LIMIT }, FOR_B],

@@ -315,7 +315,7 @@ describe('limits', () => {
     const other = await api.post(SUBSCRIBE, { authorization: 'Bearer bob' });
     expect(other.status).toBe(200);
     await first.body?.cancel();
-    await until('room again', async () => {
+    await until('capacity again', async () => {
       const again = await api.post(SUBSCRIBE);
       await again.body?.cancel();
       return again.status === 200;

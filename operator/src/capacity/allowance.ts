@@ -46,7 +46,7 @@ export const allowsTask = (allowance: AllowedSize, size: TaskSize): boolean =>
 export function describeAllowance({ tasks, perAgent, tier, resources = {} }: AllowedSize): string {
   if (tier === undefined) return '0 tasks';
   const count = perAgent
-    ? `one ${tier} task on each agent`
+    ? `one ${tier} task on each node`
     : `${tasks} ${tier} task${tasks === 1 ? '' : 's'}`;
   const size = Object.entries(resources).map(([name, amount]) => `${name} ${amount}`);
   return size.length === 0 ? count : `${count} of ${size.join(', ')}`;

@@ -124,7 +124,7 @@ export function describeOverrun({ limit, resource, total, promised }: Overrun): 
   const text = (amount: number): string => formatQuantity(resource, amount);
   const holder = `${tier === undefined ? '' : `tier ${tier} of `}role \`${role}\``;
   const where = pool === undefined ? '' : ` in pool ${pool}`;
-  const counting = promised === 0 ? '' : ` (counting ${text(promised)} promised to other tasks)`;
+  const counting = promised === 0 ? '' : ` (counting ${text(promised)} reserved for other tasks)`;
   return `takes ${holder} to ${resource} ${text(total)}${where}${counting}, above its limit of ${text(amountOf(amounts, resource))}`;
 }
 

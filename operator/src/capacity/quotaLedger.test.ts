@@ -103,7 +103,7 @@ test.each<[string, Cluster, number[]]>([
     [1, 1, 3, 1],
   ],
   [
-    'a promise counts only in the pool of its agent',
+    'a promise counts only in the pool of its node',
     { starts: [{ ...start(3), agent: slow }] },
     [3, 3, 0, 3],
   ],
@@ -123,12 +123,12 @@ test.each<[string, Cluster, number[]]>([
     [3, 3, 3, 3],
   ],
   [
-    'a successor gets the reserved room of its old task',
+    'a successor gets the reserved capacity of its old task',
     { reserved: 3, allocations: [inReservation], starts: [start(4, inReservation)] },
     [1, 2, 1, 1],
   ],
   [
-    'two holds do not get the same reserved room',
+    'two holds do not get the same reserved capacity',
     { reserved: 3, allocations: [hold(2), hold(2, { ...start(2), instance: 1 })] },
     [1, 4, 1, 1],
   ],

@@ -22,7 +22,7 @@ test.each<Row>([
   { when: 'a Pod avoided the gate', limit: 1, missed: 'a', others: 'b', spare: 'ab', stopped: 'b' },
   { when: 'there was no outage', limit: 1, others: 'ab', spare: 'ab', stopped: 'b' },
   { when: 'an older spare Pod can give way', limit: 1, missed: 'b', spare: 'a', evictable: 'a', needed: 'b', stopped: '', repaid: 'b' },
-  { when: 'it makes room for only one', limit: 1, missed: 'bc', spare: 'a', evictable: 'a', needed: 'bc', stopped: 'b', repaid: 'c' },
+  { when: 'it frees capacity for only one', limit: 1, missed: 'bc', spare: 'a', evictable: 'a', needed: 'bc', stopped: 'b', repaid: 'c' },
   { when: 'it cannot be evicted', limit: 1, missed: 'b', spare: 'a', needed: 'b', stopped: 'b' },
   { when: 'the spare Pod is stopped anyway', limit: 1, missed: 'bc', spare: 'b', evictable: 'b', needed: 'ac', stopped: 'c b' },
   { when: 'only a spare Pod lacks quota', limit: 2, missed: 'bc', spare: 'ba', evictable: 'ba', needed: 'c', stopped: 'b' },

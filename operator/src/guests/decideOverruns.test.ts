@@ -18,8 +18,8 @@ const RESERVED = { ...task('a', 1), reserved: ONE };
 test.each<{ when: string; others: number; growths: Growth[]; promised?: object; overruns: Record<string, string> }>([
   { when: 'all fit exactly', others: 2, growths: [started('a', 1), started('b', 1)], overruns: {} },
   { when: 'the later Pod does not fit', others: 2, growths: [started('a', 2), started('b', 1)], overruns: { b: 'takes role `web` to cpus 5, above its limit of 4' } },
-  { when: 'a refused Pod leaves room for the next', others: 2, growths: [started('a', 3), started('b', 2)], overruns: { a: 'takes role `web` to cpus 5, above its limit of 4' } },
-  { when: 'quota is promised', others: 2, growths: [started('a', 2)], promised: ONE, overruns: { a: 'takes role `web` to cpus 5 (counting 1 promised to other tasks), above its limit of 4' } },
+  { when: 'a refused Pod leaves capacity for the next', others: 2, growths: [started('a', 3), started('b', 2)], overruns: { a: 'takes role `web` to cpus 5, above its limit of 4' } },
+  { when: 'quota is promised', others: 2, growths: [started('a', 2)], promised: ONE, overruns: { a: 'takes role `web` to cpus 5 (counting 1 reserved for other tasks), above its limit of 4' } },
   { when: 'a Pod grows', others: 2, growths: [resized(1, 3)], overruns: { a: 'takes role `web` to cpus 5, above its limit of 4' } },
   { when: 'a Pod keeps its size above the limit', others: 9, growths: [resized(1, 1)], overruns: {} },
   { when: 'a Pod leaves the node of its reservation', others: 4, growths: [{ before: RESERVED, after: runningTask('a', ONE, { role: 'web', agent: 'B' }) }], overruns: { a: 'takes role `web` to cpus 5, above its limit of 4' } },

@@ -70,7 +70,7 @@ export function decideRolloutStep(facts: RolloutFacts): RolloutStep {
   if ((deployment.status?.availableReplicas ?? 0) < serving) return WAIT;
   if (old.length === 0)
     return waitBecause(
-      `has replaced all running Pods, but ends only when ${replicas} run; add room, or scale the Deployment to ${serving}`,
+      `has replaced all running Pods, but ends only when ${replicas} run; add capacity, or scale the Deployment to ${serving}`,
     );
   // The controller is about to stop an old Pod itself.
   if (serving < replicas && serving > replicas - maxUnavailableOf(deployment)) return WAIT;
@@ -78,11 +78,11 @@ export function decideRolloutStep(facts: RolloutFacts): RolloutStep {
   if (unready.length > 0) return stepForUnready(unready, facts);
   if (serving < 2)
     return waitBecause(
-      'needs room beside the last serving Pod, which Mezzo does not evict for it; unless a spare task of its role makes room, add room, or accept downtime with the strategy Recreate',
+      'needs capacity beside the last serving Pod, which Mezzo does not evict for it; unless a spare task of its role frees capacity, add capacity, or accept downtime with the strategy Recreate',
     );
   if (isOwedPod(facts))
     return waitBecause(
-      'has stopped, because no Pod serves in place of the one that was evicted for it; add room, or restart the rollout',
+      'has stopped, because no Pod serves in place of the one that was evicted for it; add capacity, or restart the rollout',
     );
   return { kind: 'evict', candidates: old };
 }

@@ -48,9 +48,9 @@ test.each<Case & { takers: string | undefined; isOfRollout: boolean }>([
   { when: 'both revisions wait', pods: [OLD, NEW], takers: 'n o', isOfRollout: true },
   { when: 'only the old revision waits', pods: [OLD], takers: 'o', isOfRollout: false },
   { when: 'new Pods cannot be created', pods: [], status: { replicas: 3, updatedReplicas: 2 }, takers: '', isOfRollout: true },
-  { when: 'the new Pod cannot use the room', pods: [OLD, NEW], vacancies: [left({ isUnusable: true })], takers: 'o', isOfRollout: true },
-  { when: 'no old Pod waits for unusable room', pods: [NEW], vacancies: [left({ isUnusable: true })], takers: 'n', isOfRollout: true },
-  { when: 'the room has an heir', pods: [guestPod('x', 'gated', { revision: 'third' }), NEW], vacancies: [left({ heir: 'web-new' })], takers: 'n', isOfRollout: true },
+  { when: 'the new Pod cannot use the capacity', pods: [OLD, NEW], vacancies: [left({ isUnusable: true })], takers: 'o', isOfRollout: true },
+  { when: 'no old Pod waits for unusable capacity', pods: [NEW], vacancies: [left({ isUnusable: true })], takers: 'n', isOfRollout: true },
+  { when: 'the capacity has an heir', pods: [guestPod('x', 'gated', { revision: 'third' }), NEW], vacancies: [left({ heir: 'web-new' })], takers: 'n', isOfRollout: true },
   { when: 'the rollout has turned', pods: [OLD, NEW], current: 'web-old', fallsBack: true, takers: 'o', isOfRollout: true },
   { when: 'new Pods cannot be placed', pods: [guestPod('f', 'gated', { guest: { fault: { reason: 'Pending', message: '' } } }), guestPod('v', 'gated', { spec: { schedulerName: 'volcano' } })], takers: '', isOfRollout: true },
   { when: 'the new Pod is in another PodSet', pods: [OLD, guestPod('n', 'gated', { guest: { set: 'other' } })], takers: undefined, isOfRollout: true },
@@ -130,10 +130,10 @@ const FIRST = numbered(1, 'gated');
 
 // biome-ignore format: a table
 test.each<Case & { from: number | undefined }>([
-  { when: 'a later member has left room', pods: [FIRST, numbered(5, 'gated')], vacancies: [leftBy(0), leftBy(2)], from: 2 },
+  { when: 'a later member has left capacity', pods: [FIRST, numbered(5, 'gated')], vacancies: [leftBy(0), leftBy(2)], from: 2 },
   { when: 'the successor of that member exists', pods: [FIRST, numbered(2, 'gated')], vacancies: [leftBy(2)], from: undefined },
   { when: 'the Pods start in parallel', pods: [FIRST], vacancies: [leftBy(2)], spec: { podManagementPolicy: 'Parallel' }, from: undefined },
-  { when: 'the waiting member has room', pods: [FIRST], vacancies: [leftBy(1), leftBy(2)], from: undefined },
+  { when: 'the waiting member has capacity', pods: [FIRST], vacancies: [leftBy(1), leftBy(2)], from: undefined },
   { when: 'it has only quota', pods: [FIRST], vacancies: [leftBy(1, { isRoomless: true }), leftBy(2, { isRoomless: true }), leftBy(3)], from: 3 },
   { when: 'the Pods have no numbers', pods: [FIRST], vacancies: [left({ instance: 2 })], from: undefined },
 ])('if $when, member 1 of a StatefulSet gets the room of member $from', ({ from, ...row }) => {

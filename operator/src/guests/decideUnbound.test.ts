@@ -24,15 +24,15 @@ interface Row extends Partial<NodeFacts> {
 // biome-ignore format: a table
 test.each<Row>([
   { when: 'it is bound', phase: 'starting', shape: { spec: { schedulerName: 'volcano' } }, kind: undefined },
-  { when: 'it holds no room', shape: { annotations: { [ANNOTATION.agent]: NO_AGENT } }, kind: undefined },
+  { when: 'it holds no capacity', shape: { annotations: { [ANNOTATION.agent]: NO_AGENT } }, kind: undefined },
   { when: 'kube-scheduler has not tried it', phase: 'released', kind: undefined },
   { when: 'it has another scheduler', phase: 'released', shape: { spec: { schedulerName: 'volcano' } }, kind: 'leaveNode' },
   { when: 'it has been refused for 29 s', seconds: 29, kind: 'keep' },
   { when: 'it has been refused for 30 s', seconds: 30, kind: 'leaveNode' },
-  { when: 'a stand-in fills its node', seconds: 30, hasStandIn: true, kind: 'keep' },
+  { when: 'a blocking Pod fills its node', seconds: 30, hasStandIn: true, kind: 'keep' },
   { when: "kube-scheduler's victim is stopping", hasRoom: false, pods: [guestPod('other', 'ready'), VICTIM], kind: 'keep' },
   { when: 'that victim is stuck', hasRoom: false, pods: [VICTIM], seconds: 60, kind: 'waitAgain' },
-  { when: 'its room is gone', hasRoom: false, pods: [guestPod('other', 'leaving')], isLimited: true, kind: 'waitAgain' },
+  { when: 'its capacity is gone', hasRoom: false, pods: [guestPod('other', 'leaving')], isLimited: true, kind: 'waitAgain' },
   { when: 'nothing would replace it, under a limit', hasRoom: false, shape: BARE, isLimited: true, kind: 'leaveNode' },
   { when: 'nothing would replace it, without a limit', hasRoom: false, shape: BARE, kind: 'waitAgain' },
   { when: 'it has no controller, but is preemptible', hasRoom: false, shape: { owner: '' }, isLimited: true, kind: 'waitAgain' },

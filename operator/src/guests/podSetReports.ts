@@ -172,7 +172,7 @@ export class PodSetReports {
     }
     if (gang && gathering && gang.expected > 0 && clock.nowMs() >= gang.holdUntilMs) {
       const count = Math.min(gang.expected, placesOf(gathering).length);
-      const message = `${count} of the expected members were not created by ${isoTime(gang.holdUntilMs)}, so their room is no longer held; expect fewer, or raise ${GUEST_SETTING.gangTimeout}`;
+      const message = `${count} of the expected members were not created by ${isoTime(gang.holdUntilMs)}, so their capacity is no longer reserved; expect fewer, or raise ${GUEST_SETTING.gangTimeout}`;
       this.events.report(gang.head, { reason: 'GangHoldExpired', message }, 'gang');
     }
   }
@@ -202,16 +202,16 @@ function whyNotBound(pod: GuestPod, nowMs: number): string | undefined {
   if (hasOtherScheduler(pod))
     return nowMs < releasedAtMs + OTHER_SCHEDULER_MS
       ? undefined
-      : `Mezzo has released the Pod, but its scheduler ${pod.spec.schedulerName} has not bound it; check that this scheduler runs; ${counts}, and holds no room`;
+      : `Mezzo has admitted the Pod, but its scheduler ${pod.spec.schedulerName} has not bound it; check that this scheduler runs; ${counts}, and has no reserved capacity`;
   if (podGroupOf(pod) && !isUnschedulable(pod) && nowMs >= releasedAtMs + OTHER_SCHEDULER_MS)
-    return `Mezzo has released the Pod, but kube-scheduler waits until PodGroup ${podGroupOf(pod)} has its minimum of Pods, and none of them has a gate; ${counts}`;
+    return `Mezzo has admitted the Pod, but kube-scheduler waits until PodGroup ${podGroupOf(pod)} has its minimum of Pods, and none of them has a gate; ${counts}`;
   if (!isUnschedulable(pod) || agentOfPod(pod) !== NO_AGENT) return undefined;
-  return `Mezzo has released the Pod, but kube-scheduler finds no node for it (see FailedScheduling); ${counts} while kube-scheduler keeps trying, and has given up its room`;
+  return `Mezzo has admitted the Pod, but kube-scheduler finds no node for it (see FailedScheduling); ${counts} while kube-scheduler keeps trying, and has given up its capacity`;
 }
 
 /** Describes the room that a started gang holds for members that do not exist yet. */
 export function describeHold({ gang, pending }: PodSetQueue): string | undefined {
   const count = pending.filter(({ task }) => task.isExpected).length;
   if (gang === undefined || gang.isForming || count === 0) return undefined;
-  return `room is held until ${isoTime(gang.holdUntilMs)} for ${count} expected ${count === 1 ? 'member' : 'members'} of the gang of Pod ${gang.head.metadata.name}`;
+  return `capacity is reserved until ${isoTime(gang.holdUntilMs)} for ${count} expected ${count === 1 ? 'member' : 'members'} of the gang of Pod ${gang.head.metadata.name}`;
 }

@@ -32,6 +32,6 @@ export async function replacePinned(options: RolloutOptions, { pending }: PodSet
   const fits = (group: TaskGroup): boolean =>
     explainWaiting(cluster, { group, sinceMs: task.sinceMs, preemptions: [] }).fits;
   if (!fits({ ...task.group, placement }) || fits(task.group)) return;
-  const why = 'only its pin keeps it from a node with room, and a new Pod has no pin';
+  const why = 'only its pin keeps it from a node with free capacity, and a new Pod has no pin';
   await killTask(options, taskViewOf(pod), { cause: 'pinned', why, nowMs: cluster.nowMs });
 }

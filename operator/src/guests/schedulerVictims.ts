@@ -73,7 +73,7 @@ async function record(tools: RecordTools, preemptor: TaskView, victim: Pod): Pro
   const pod = cacheKey(victim.metadata);
   const task = chargedTaskOf(victim);
   const [id, at] = [`kube-scheduler.${uid}`, isoTime(tools.clock.nowMs())];
-  const message = `kube-scheduler preempted ${pod} on ${agent} for ${preemptor.key}, which had no room after its release; a PriorityClass with preemptionPolicy Never prevents this`;
+  const message = `kube-scheduler preempted ${pod} on ${agent} for ${preemptor.key}, which had no capacity after its admission; a PriorityClass with preemptionPolicy Never prevents this`;
   if (task) {
     await recordLoss(tools, { task, record: { id, by, rule: RULE, at, message } });
     const job = task.pod.guest ? undefined : tools.workloads.get(task.jobKey ?? '')?.object;

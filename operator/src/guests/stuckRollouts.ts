@@ -124,7 +124,7 @@ export class StuckRollouts {
     const { renewed = -1, others = [] } = this.#served.get(pod.metadata.uid ?? '') ?? {};
     const wasDown = others.length > 0 && !uidsIn(facts).some((uid) => others.includes(uid));
     if (!wasDown && renewed >= progressOf(facts).renewed)
-      return `the rollout evicts no further Pod for up to ten minutes, because Pod ${pod.metadata.name} did not start in the room that was made for it`;
+      return `the rollout evicts no further Pod for up to ten minutes, because Pod ${pod.metadata.name} did not start in the capacity that was freed for it`;
     const { group, sinceMs } = demand.task;
     const wait = this.#options.preemption.poolWaits.waitOf(group, sinceMs);
     const findFor = (wanted: typeof group) =>
@@ -132,7 +132,7 @@ export class StuckRollouts {
     // The pools that `fallbackSeconds` leaves open come first.
     const found = (wait && findFor(withPoolWait(group, wait.pools))) ?? findFor(group);
     if (found || !rollout.growsTo) return found && (await this.#evict(rollout, demand, found));
-    return 'the rollout evicts no old Pod, because the larger new Pod would not fit in its place; free the rest on the node of an old Pod, add room, or request less';
+    return 'the rollout evicts no old Pod, because the larger new Pod would not fit in its place; free the rest on the node of an old Pod, add capacity, or request less';
   }
 
   /** Joins the vacancies of one agent if the new Pod is too large for each, but fits in them together. */
@@ -164,7 +164,7 @@ export class StuckRollouts {
     // The room is held before the eviction frees it.
     const vacancy = successors.replacements.addGuest(found.task, terms, successor);
     await this.#options.protectHolds(found.agent);
-    const why = `the rollout of its Deployment has no other room for Pod ${pod.metadata.name}`;
+    const why = `the rollout of its Deployment has no other capacity for Pod ${pod.metadata.name}`;
     const outcome = await killTask(this.#options, found.task, {
       cause: 'rollout',
       why,
@@ -184,7 +184,7 @@ export class StuckRollouts {
     }
     successors.release(vacancy);
     const { cause } = new Budgets(world.budgets.list(), new Map()).limitOf(found.task.pod) ?? {};
-    const message = `the rollout needs the room of Pod ${found.task.pod.metadata.name}, but its eviction is blocked ${cause ?? `by the API server: ${outcome.message}`}`;
+    const message = `the rollout needs the capacity of Pod ${found.task.pod.metadata.name}, but its eviction is blocked ${cause ?? `by the API server: ${outcome.message}`}`;
     recorder.event(pod, 'Warning', 'RolloutBlocked', message);
     return message;
   }

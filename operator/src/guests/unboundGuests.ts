@@ -73,7 +73,7 @@ export class UnboundGuests {
       };
       const metadata = { ...versionOf(current), annotations };
       await kube.patch(PODS, keyOf(pod), 'merge', { metadata });
-      const message = `its room on ${chosen} was lost before kube-scheduler bound it, so it waits for other room`;
+      const message = `its capacity on ${chosen} was lost before kube-scheduler bound it, so it waits for other capacity`;
       if (kind === 'waitAgain') recorder.event(pod, 'Normal', 'RoomLost', message);
     });
   };

@@ -201,7 +201,7 @@ test('records admitted guests under their owner, and an event of many Pods once'
   all.pod(ownedPod('web-a'));
   for (const name of ['web-b', 'web-c']) {
     const regarding = { ref: PODS, ...keyOf(all.pod(ownedPod(name, { gates: [ADMISSION_GATE] }))) };
-    source.event({ ...killed('no agent fits'), reason: 'Pending', regarding });
+    source.event({ ...killed('no node fits'), reason: 'Pending', regarding });
   }
   const name = all.world.pods.get({ namespace: 'apps', name: 'web-a' })?.guest?.set ?? '';
   source.event({

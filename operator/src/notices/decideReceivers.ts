@@ -38,4 +38,4 @@ export function receiversCondition(receivers: readonly ReceiverStatus[]): Condit
 }
 
 export const droppedNote = (name: string, count: number): string =>
-  `${count} ${count === 1 ? 'notice' : 'notices'} for receiver ${name} ${count === 1 ? 'was' : 'were'} dropped`;
+  `${count} ${count === 1 ? 'notification' : 'notifications'} for receiver ${name} ${count === 1 ? 'was' : 'were'} dropped`;

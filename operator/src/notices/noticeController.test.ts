@@ -219,7 +219,7 @@ test('a withdrawn loss is no preemption, and the next one counts', async () => {
 
 test('each receiver is notified of a wait once, at its own time', async () => {
   const scene = new Scene([receiver('up', { longWaitSeconds: 60 }), receiver('late')]);
-  const pending = { instances: 1, since: scene.now, summary: 'no agent fits' };
+  const pending = { instances: 1, since: scene.now, summary: 'no node fits' };
   scene.setStatus(POD_SETS, scene.podSet('web'), { pending });
   const counts: string[] = [];
   for (const seconds of [59, 2, 3_600]) {
@@ -276,7 +276,7 @@ describe('limits', () => {
     await scene.clock.advance(80_000);
     expect(scene.isOwed).toBe(false);
     expect(scene.role?.conditions?.[0]?.message).toBe(
-      '1 notice for receiver down was dropped so far; receiver down: the last request got HTTP status 503; check the server',
+      '1 notification for receiver down was dropped so far; receiver down: the last request got HTTP status 503; check the server',
     );
     expect(scene.recorder.lines).toHaveLength(2);
     expect(scene.calls.length).toBeLessThan(10);

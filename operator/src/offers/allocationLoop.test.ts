@@ -736,7 +736,7 @@ test('the audit detects a missed change to an agent, and reloads the agent', asy
   const shrunk = nodeOf('node-1', { cpu: '1', memory: '1Gi', pods: '10' });
   const get = nodes.get.bind(nodes);
   nodes.get = (key) => (key.name === 'node-1' ? shrunk : get(key));
-  expect(await loop.audit()).toEqual(['agent node-1: a change was missed']);
+  expect(await loop.audit()).toEqual(['node node-1: a change was missed']);
   await clock.advance(10);
   expect(f.rescinded).toEqual(['3-1']);
   expect(f.offers[1]?.resources).toEqual({ cpus: 1000, mem: GIB });
@@ -772,7 +772,7 @@ describe('held room that was declined', () => {
     },
     { when: 'its role is revived', act: () => loop.scheduling.revive(F, [WEB]) },
     {
-      when: 'a Pod on its agent changes',
+      when: 'a Pod on its node changes',
       act: () => {
         all.pod(taskPod({ cpus: '100m' }));
         loop.trigger();

@@ -42,7 +42,7 @@ test.each<[string, Partial<OfferReasonsInput>, string]>([
   [
     'is excluded for several reasons, most frequent reason first',
     { heldBack: [held('NothingFree', 1), held('LimitReached', 40)] },
-    'at its limit, which prevents offers from 40 agents; nothing is free on 1 agent',
+    'at its limit, which prevents offers from 40 nodes; nothing is free on 1 node',
   ],
   [
     'comes after others by fair share',
@@ -50,12 +50,12 @@ test.each<[string, Partial<OfferReasonsInput>, string]>([
       heldBack: [held('NothingFree', 3)],
       offers: [offer('g', 'node-1'), offer('g', 'node-1'), offer('h', 'node-2')],
     },
-    'nothing is free on 3 agents; other frameworks come first by fair share and hold offers for 2 agents',
+    'nothing is free on 3 nodes; other frameworks come first by fair share and hold offers for 2 nodes',
   ],
   [
     'has offers already',
     { heldBack: [held('NothingFree', 1)], offers: [offer('f', 'node-1')] },
-    'it has not answered 1 offer; nothing is free on 1 agent',
+    'it has not answered 1 offer; nothing is free on 1 node',
   ],
   [
     'let offers expire',
@@ -65,7 +65,7 @@ test.each<[string, Partial<OfferReasonsInput>, string]>([
   [
     'declined all free resources',
     { heldBack: [held('RefusedByFilter', 3)] },
-    'free resources on 3 agents: its last filter expires in 5 min,',
+    'free resources on 3 nodes: its last filter expires in 5 min,',
   ],
   [
     'declined with a long filter',
@@ -73,7 +73,7 @@ test.each<[string, Partial<OfferReasonsInput>, string]>([
     'expires in 3 h,',
   ],
   ['may not use the role', { closed: [WEB], heldBack: [held('NothingFree', 1)] }, 'is not open to'],
-  ['has a cluster without agents', {}, 'they come as soon as there is an agent'],
+  ['has a cluster without nodes', {}, 'they come as soon as there is a node'],
 ])('explains the lack of offers for a framework that %s', (_what, facts, said) => {
   expect(reasons(facts)).toMatchObject([{ why: expect.stringContaining(said) }]);
 });

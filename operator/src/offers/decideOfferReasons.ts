@@ -37,7 +37,7 @@ export interface OfferReasonsInput {
 
 const CLOSED =
   'the role is not open to the namespace of the framework (have it listed in spec.namespaces of the Role, or use the role of the namespace), or not to its tier (spec.tiers of the Role, and spec.tier of the Framework)';
-const NO_OBSTACLE = 'nothing prevents offers: they come as soon as there is an agent';
+const NO_OBSTACLE = 'nothing prevents offers: they come as soon as there is a node';
 const OFFERED_TO_OTHERS = 'other frameworks come first by fair share and hold offers for %';
 
 /**
@@ -45,7 +45,7 @@ const OFFERED_TO_OTHERS = 'other frameworks come first by fair share and hold of
  */
 export const CHECK_MESSAGES = {
   FrameworkInactive:
-    'it gets no offers for another #, or until nobody else wants room, because it let several offers expire in a row: answer an offer or call REVIVE to end the back-off',
+    'it gets no offers for another #, or until nobody else wants capacity, because it let several offers expire in a row: answer an offer or call REVIVE to end the back-off',
   RoleSuppressed: 'it suppressed the role: call REVIVE to resume offers',
   AgentUnschedulable:
     'its tasks cannot start on %: not ready, frozen, in maintenance, tainted, or running Windows',
@@ -54,7 +54,7 @@ export const CHECK_MESSAGES = {
   NothingFree: 'nothing is free on %',
   BelowMinAllocatable: 'free resources are below the minimum offer size on %',
   LimitReached: 'the role or an ancestor role is at its limit, which prevents offers from %',
-  HeldForGuarantees: 'the free resources of % are held for guarantees of other roles',
+  HeldForGuarantees: 'the free resources of % are reserved for guarantees of other roles',
   RefusedByFilter:
     'it declined the free resources on %: its last filter expires in #, or earlier if it calls REVIVE',
   NotInLastRun: 'the free resources of % can be offered in the next allocation cycle',
@@ -105,10 +105,10 @@ function wordsFor(
   { check, pool, agents }: Pick<HeldBack, 'check' | 'pool' | 'agents'>,
   withOthers: number,
 ): readonly string[] {
-  const words = CHECK_MESSAGES[check].replace('%', countOf(agents, 'agent'));
+  const words = CHECK_MESSAGES[check].replace('%', countOf(agents, 'node'));
   if (pool !== undefined) return [`in pool ${pool}, ${words}`];
   return check === 'NothingFree' && withOthers > 0
-    ? [words, OFFERED_TO_OTHERS.replace('%', countOf(withOthers, 'agent'))]
+    ? [words, OFFERED_TO_OTHERS.replace('%', countOf(withOthers, 'node'))]
     : [words];
 }
 

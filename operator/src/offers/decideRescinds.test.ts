@@ -432,7 +432,7 @@ test('of offers made at the same time, the one with the higher id is rescinded f
 // biome-ignore format: a table
 test.each<[string, Cluster, Partial<OutstandingOffer>, readonly string[]]>([
   ['both fit', {}, {}, []],
-  ['the agent has shrunk', { agents: { a: 3000 } }, {}, ['new AgentOverdrawn']],
+  ['the node has shrunk', { agents: { a: 3000 } }, {}, ['new AgentOverdrawn']],
   ['a task has started', { tasks: [task('a', { cpus: 3000 })] }, {}, ['new AgentOverdrawn', 'old AgentOverdrawn']],
   ['a reservation is gone', {}, { reserved: { cpus: 2000 }, reservedBy: [reservation('r', 'eng/web', { cpus: 2000 })] }, ['new ReservationsChanged']],
 ])('of two accepted offers, those that no longer fit are refused: %s', (_case, cluster, more, expected) => {
@@ -444,8 +444,8 @@ test.each<[string, Cluster, Partial<OutstandingOffer>, readonly string[]]>([
 
 // biome-ignore format: a table
 test.each<[string, string, Partial<RoleSpec>, Cluster, readonly string[]]>([
-  ['an agent stays in its pool', 'a', {}, {}, []],
-  ['an agent changes its pool', 'old', {}, {}, ['a PoolChanged']],
+  ['a node stays in its pool', 'a', {}, {}, []],
+  ['a node changes its pool', 'old', {}, {}, ['a PoolChanged']],
   ['a new guarantee needs the offer in its pool', 'a', inPool('a', 2000), {}, ['a GuaranteeRaised']],
   ['a new guarantee fits beside the offer', 'a', inPool('a', 1000), {}, []],
   ['a new guarantee is met in its pool', 'a', inPool('a', 2000), { tasks: [task('a', { cpus: 1000 }, 'ops')], agents: { a: 5000, b: 4000 } }, []],

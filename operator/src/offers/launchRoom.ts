@@ -45,7 +45,7 @@ export class LaunchRoom {
     // A task that joins an existing Pod does not count against the agent's Pod limit.
     const takesSlot = launch.instead === undefined;
     if (takesSlot && this.#newPods >= podSlots) {
-      const message = `${agent} has reached its maximum number of Pods, counting the slots that are held for other tasks`;
+      const message = `${agent} has reached its maximum number of Pods, counting the slots that are reserved for other tasks`;
       return refuse({ kind: 'refused', task, reason: 'AgentFull', message });
     }
     const overTier = whyOverTier(taskViewOf(launch.pod));

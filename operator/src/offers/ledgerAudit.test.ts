@@ -182,7 +182,7 @@ describe('the ledger audit', () => {
     expect([drifts, relists]).toEqual([0, 0]);
   });
   test("counts errors in the allocator's ledger", async () => {
-    missed = ['agent a: what is taken, cpus: 3, not 5'];
+    missed = ['node a: what is taken, cpus: 3, not 5'];
     expect(audit.found).toEqual({ count: 0 });
     expect(await run()).toEqual([{ kind: 'ledger', message: missed[0] }]);
     expect([drifts, relists]).toEqual([1, 0]);

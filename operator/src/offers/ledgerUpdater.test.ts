@@ -64,7 +64,7 @@ test('detects a ledger that does not match the offers that were sent, and replac
   sent.push({ ...less, id: offerId('1-1'), issuedAtMs: 0 });
   updater.confirmOffers([planned as PlannedOffer], sent);
   expect(audit()).toEqual([
-    'agent a: what is taken, cpus: 4000, not 1000',
+    'node a: what is taken, cpus: 4000, not 1000',
     'f in web, cpus: 4000, not 1000',
   ]);
   const again = run();

@@ -120,7 +120,7 @@ export class LedgerUpdater {
     const faults: string[] = [];
     for (const agent of agentCache.ids()) {
       if (agentCache.isWrong(agent)) {
-        faults.push(`agent ${agent}: a change was missed`);
+        faults.push(`node ${agent}: a change was missed`);
         agentCache.invalidate(agent);
       }
       yield;

@@ -126,7 +126,7 @@ export class LimitSums implements LimitUse {
       gatherRoleTable(this.#sources.world).quotaOf.get(rolePath(limit.role))?.metadata.name,
     );
     if (promised === 0) return sentence;
-    return `${sentence}; ${formatQuantity(resource, promised)} ${resource} of the limit is promised to other tasks`;
+    return `${sentence}; ${formatQuantity(resource, promised)} ${resource} of the limit is reserved for other tasks`;
   }
 
   #follow(): Set<string | undefined> {

@@ -24,6 +24,6 @@ export function reportBackOff(
     object,
     'Warning',
     'OffersHoarded',
-    `the framework let its offers expire unanswered ${silences} times in a row and gets no offers for ${seconds} s, except while nobody else wants room. Decline offers that are not needed, or call SUPPRESS; REVIVE resumes offers immediately.`,
+    `the framework let its offers expire unanswered ${silences} times in a row and gets no offers for ${seconds} s, except while nobody else wants capacity. Decline offers that are not needed, or call SUPPRESS; REVIVE resumes offers immediately.`,
   );
 }

@@ -109,45 +109,45 @@ describe('reporting of placement rules from the template and other Pods', () => 
     return report(agents, { group: { placement }, cluster: handCluster(nodes, pods) }).summary;
   };
   const port = { containers: [{ ports: [{ containerPort: 8080, hostPort: 8080 }] }] };
-  const tainted = '1 agent has the taint gpu=yes:NoSchedule, which the job does not tolerate';
+  const tainted = '1 node has the taint gpu=yes:NoSchedule, which the job does not tolerate';
 
   test('lists each reason with its number of agents', () => {
     const taken = ['node-1', 'node-2'].map((on) => ({ on, spec: port, namespace: 'apps' }));
     expect(summaryFor(port, taken)).toBe(
-      `none of 3 agents fits; 2 agents have port 8080 taken; ${tainted}`,
+      `none of 3 nodes fits; 2 nodes have port 8080 taken; ${tainted}`,
     );
   });
   test('a tolerated taint excludes no agent', () => {
     const taken = ['node-1', 'node-2'].map((on) => ({ on, spec: port, namespace: 'apps' }));
     expect(summaryFor({ ...port, tolerations: [{ operator: 'Exists' }] }, taken)).toBe(
-      '1 of 3 agents has room; waiting for its turn; 2 agents have port 8080 taken',
+      '1 of 3 nodes has capacity; waiting for its turn; 2 nodes have port 8080 taken',
     );
   });
   test('reports a node selector that matches no agent', () => {
     expect(summaryFor({ nodeSelector: { disk: 'ssd' } })).toBe(
-      'none of 3 agents fits; 3 agents are not selected by nodeSelector or nodeAffinity of the template',
+      'none of 3 nodes fits; 3 nodes are not selected by nodeSelector or nodeAffinity of the template',
     );
   });
   test('reports an agent that refused a task', () => {
     const refusals = new Map([[agentId('node-1'), { reason: 'OutOfcpu', isFresh: true }]]);
     expect(report([agent('node-1')], { refusals }).summary).toBe(
-      'the only agent does not fit; 1 agent refused a task of the job just now (OutOfcpu)',
+      'the only node does not fit; 1 node refused a task of the job just now (OutOfcpu)',
     );
   });
 });
 
 describe('the pending summary', () => {
   test('first mentions the tasks that are being stopped to make room', () => {
-    const roomBeingMade = '2 tasks are being stopped to make room on node-1';
+    const roomBeingMade = '2 tasks are being stopped to free capacity on node-1';
     const { summary } = report([agent('node-1')], { free: { 'node-1': {} }, roomBeingMade });
-    expect(summary).toMatch(/^2 tasks are being stopped to make room on node-1; the only agent/);
+    expect(summary).toMatch(/^2 tasks are being stopped to free capacity on node-1; the only node/);
   });
 
   test('names the agent that is closest to fitting and the resources it lacks', () => {
     const free = { 'node-1': { cpus: 200, mem: 8 * GIB }, 'node-2': { cpus: 1000, mem: 8 * GIB } };
     const { summary, heldBack } = report([agent('node-1'), agent('node-2')], { free });
     expect(summary).toBe(
-      'none of 2 agents fits; 2 agents have too little cpus free (nearest: node-2, which lacks 500m cpus)',
+      'none of 2 nodes fits; 2 nodes have too little cpus free (nearest: node-2, which lacks 500m cpus)',
     );
     expect(heldBack).toEqual([
       {
@@ -161,22 +161,20 @@ describe('the pending summary', () => {
   test('names every resource that is lacking on the agent closest to fitting', () => {
     const { summary } = report([agent('node-1')], { free: { 'node-1': { cpus: 500 } } });
     expect(summary).toBe(
-      'the only agent does not fit; 1 agent has too little cpus free (nearest: node-1, which lacks 1 cpus, 1Gi mem)',
+      'the only node does not fit; 1 node has too little cpus free (nearest: node-1, which lacks 1 cpus, 1Gi mem)',
     );
   });
   test.each([
-    ['NodeNotReady', '1 agent is not ready'],
-    ['AgentSuspect', '1 agent may be down, since its node agent has stopped reporting'],
-    ['NodeCordoned', '1 agent is cordoned'],
-    ['NodeDeleting', '1 agent is being deleted'],
-    ['AgentFrozen', '1 agent is frozen (spec.freeze)'],
-    ['InMaintenance', '1 agent is in a maintenance window'],
-    ['PodLimitReached', '1 agent is at its Pod limit'],
-    ['SomethingNew', '1 agent is excluded by SomethingNew'],
+    ['NodeNotReady', '1 node is not ready'],
+    ['AgentSuspect', '1 node may be down, since its node agent has stopped reporting'],
+    ['NodeCordoned', '1 node is cordoned'],
+    ['NodeDeleting', '1 node is being deleted'],
+    ['AgentFrozen', '1 node is frozen (spec.freeze)'],
+    ['InMaintenance', '1 node is in a maintenance window'],
+    ['PodLimitReached', '1 node is at its Pod limit'],
+    ['SomethingNew', '1 node is excluded by SomethingNew'],
   ])('describes an unschedulable agent (%s)', (reason, words) => {
-    expect(report([closed('node-1', reason)]).summary).toBe(
-      `the only agent does not fit; ${words}`,
-    );
+    expect(report([closed('node-1', reason)]).summary).toBe(`the only node does not fit; ${words}`);
   });
   test('lists the most frequent cause first', () => {
     const agents = [
@@ -185,23 +183,23 @@ describe('the pending summary', () => {
       closed('n3', 'AgentFrozen'),
     ];
     expect(report(agents).summary).toBe(
-      'none of 3 agents fits; 2 agents are frozen (spec.freeze); 1 agent is cordoned',
+      'none of 3 nodes fits; 2 nodes are frozen (spec.freeze); 1 node is cordoned',
     );
   });
   test('reports the constraint that excludes agents', () => {
     const constraints = [{ attribute: 'zone', operator: 'In' as const, values: ['z'] }];
     expect(report([agent('n1'), agent('n2')], { group: { constraints } }).summary).toBe(
-      'none of 2 agents fits; 2 agents break the constraint on zone',
+      'none of 2 nodes fits; 2 nodes break the constraint on zone',
     );
   });
   test('reports that a task is too large for every agent, even an empty agent', () => {
     expect(report([agent('n1')], { group: { resources: { mem: 9 * GIB } } }).summary).toBe(
-      'no agent has 9Gi mem even when empty; the largest has 8Gi; ask for less mem or add a larger agent',
+      'no node has 9Gi mem even when empty; the largest has 8Gi; ask for less mem or add a larger node',
     );
   });
   test('reports how many agents have room', () => {
     expect(report([agent('n1'), closed('n2', 'NodeCordoned')]).summary).toBe(
-      '1 of 2 agents has room; waiting for its turn; 1 agent is cordoned',
+      '1 of 2 nodes has capacity; waiting for its turn; 1 node is cordoned',
     );
   });
   test('names the role for whose guarantee the free capacity is set aside', () => {
@@ -209,20 +207,20 @@ describe('the pending summary', () => {
     const free = { n1: { cpus: 2000, mem: GIB }, n2: { cpus: 100, mem: GIB } };
     const { summary, heldBack } = report(agents, { free, guarantee: { cpus: 700 } });
     expect(summary).toContain(
-      'none of 2 agents fits; 1 agent has free capacity that is guaranteed to role db; 1 agent has too little cpus free',
+      'none of 2 nodes fits; 1 node has free capacity that is guaranteed to role db; 1 node has too little cpus free',
     );
     expect(heldBack[0]).toEqual({ check: 'HeldForGuarantee:db', agents: 1 });
     expect(report(agents, { free, guarantee: { cpus: 500 } }).summary).toContain(
-      '1 of 2 agents has room',
+      '1 of 2 nodes has capacity',
     );
   });
   test.each([
-    [[0, 0], /^lending is turned off on every agent, so waiting does not help/],
+    [[0, 0], /^oversubscription is turned off on every node, so waiting does not help/],
     [
       [0, 400],
-      /^no agent may lend 500m cpus even when idle, so waiting does not help; the most is 400m/,
+      /^no node may offer 500m cpus even when idle, so waiting does not help; the most is 400m/,
     ],
-    [[0, 500], /^none of 2 agents fits; 2 agents lend too little/],
+    [[0, 500], /^none of 2 nodes fits; 2 nodes offer too little/],
   ])('says whether waiting helps if agents may lend %j', (maxima, summary) => {
     const agents = maxima.map((mostLentCpu, at) => agent(`n${at}`, { mostLentCpu }));
     const lent = { tier: 'revocable' as const, resources: {}, revocable: { cpus: 500 } };
@@ -240,11 +238,11 @@ describe('the pending summary', () => {
   test('reports a lack of revocable capacity', () => {
     const lent = { tier: 'revocable' as const, resources: { mem: GIB }, revocable: { cpus: 500 } };
     expect(report([agent('n1')], { group: lent }).summary).toBe(
-      'the only agent does not fit; 1 agent lends too little revocable cpus (nearest: n1, which lacks 500m cpus)',
+      'the only node does not fit; 1 node offers too little revocable cpus (nearest: n1, which lacks 500m cpus)',
     );
   });
   test('reports that the cluster has no agents', () => {
-    expect(report([]).summary).toBe('there are no agents: no node has joined the cluster');
+    expect(report([]).summary).toBe('there are no nodes: none has joined the cluster');
   });
   test('reports a tier at its limit, with the amounts and the remedy', () => {
     const { summary } = report([agent('n1')], { tierLimits: { preemptible: { cpus: 1000 } } });
@@ -255,7 +253,7 @@ describe('the pending summary', () => {
     const production = { tier: 'production' as const };
     expect(
       report([agent('n1')], { tierLimits: { preemptible: {} }, group: production }).summary,
-    ).toContain('has room');
+    ).toContain('has capacity');
   });
 
   test('gives no advice about limits while tasks are being stopped to make room', () => {
@@ -263,10 +261,10 @@ describe('the pending summary', () => {
       limits: { cpus: 4000 },
       consumed: { cpus: 3000 },
       tierLimits: { preemptible: { cpus: 500 } },
-      roomBeingMade: '1 task is being stopped to make room on n1',
+      roomBeingMade: '1 task is being stopped to free capacity on n1',
     });
     expect(summary).toMatch(
-      /^role eng is at its limit: [^;]*; the quota of [^;]*; 1 task is being stopped to make room on n1$/,
+      /^role eng is at its limit: [^;]*; the quota of [^;]*; 1 task is being stopped to free capacity on n1$/,
     );
   });
 

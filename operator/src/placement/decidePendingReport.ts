@@ -403,14 +403,14 @@ function describeAgents(
   verdicts: readonly Verdict[],
 ): readonly string[] {
   const total = simulation.hosts.length;
-  if (total === 0) return ['there are no agents: no node has joined the cluster'];
+  if (total === 0) return ['there are no nodes: none has joined the cluster'];
   const fitting = total - verdicts.length;
   const first =
     fitting > 0
-      ? `${fitting} of ${total} agents ${fitting === 1 ? 'has' : 'have'} room; ${WAITING_FOR_TURN}`
+      ? `${fitting} of ${total} nodes ${fitting === 1 ? 'has' : 'have'} capacity; ${WAITING_FOR_TURN}`
       : total === 1
-        ? 'the only agent does not fit'
-        : `none of ${total} agents fits`;
+        ? 'the only node does not fit'
+        : `none of ${total} nodes fits`;
   const large = verdicts.filter(({ host }) => fits(group.resources, capacityOf(host.agent)));
   const small = verdicts.length - large.length;
   const rows = rowsOf(byVeto(large), MAX_SUMMARY_ROWS);
@@ -418,8 +418,8 @@ function describeAgents(
   return [
     first,
     ...rows.map(describeRow),
-    ...(small === 0 ? [] : [`${small} ${small === 1 ? 'agent is' : 'agents are'} too small`]),
-    ...(rest === 0 ? [] : [`${rest} ${rest === 1 ? 'agent has' : 'agents have'} other obstacles`]),
+    ...(small === 0 ? [] : [`${small} ${small === 1 ? 'node is' : 'nodes are'} too small`]),
+    ...(rest === 0 ? [] : [`${rest} ${rest === 1 ? 'node has' : 'nodes have'} other obstacles`]),
     ...rows.flatMap(({ nearest }) => nearest.details?.() ?? []),
   ];
 }
@@ -435,10 +435,10 @@ function ownHost(simulation: Simulation, group: TaskGroup): AgentHost | undefine
 }
 
 function describeOwnAgent([verdict]: readonly Verdict[]): readonly string[] {
-  if (verdict === undefined) return [`the agent has room; ${WAITING_FOR_TURN}`];
+  if (verdict === undefined) return [`the node has free capacity; ${WAITING_FOR_TURN}`];
   const { veto, lacks } = verdict;
   const amounts = lacks === undefined ? '' : ` (it lacks ${amountsText(lacks)})`;
-  return [`the agent ${sentenceAbout(veto, sentenceOf(veto))}${amounts}`].concat(
+  return [`the node ${sentenceAbout(veto, sentenceOf(veto))}${amounts}`].concat(
     verdict.details?.() ?? [],
   );
 }
@@ -446,7 +446,7 @@ function describeOwnAgent([verdict]: readonly Verdict[]): readonly string[] {
 const largerThanOwnAgent = ({ agent }: AgentHost, { resources }: TaskGroup): string | undefined =>
   fits(resources, capacityOf(agent))
     ? undefined
-    : `the agent is too small for ${amountsText(resources)} even when empty; ask for less, or exclude it in spec.constraints`;
+    : `the node is too small for ${amountsText(resources)} even when empty; ask for less, or exclude it in spec.constraints`;
 
 function describeRow({ nearest: { veto, host, lacks }, agents }: Row): string {
   const text = countedSentence(veto, sentenceOf(veto), agents);

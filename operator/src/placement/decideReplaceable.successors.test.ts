@@ -43,20 +43,20 @@ const [DROPPED, LEAVING] = [oldOn('A'), oldOn('A')];
 
 // biome-ignore format: a table
 test.each<Row>([
-  { when: 'its own agent has room', old: 'B', on: 'B' },
+  { when: 'its own node has capacity', old: 'B', on: 'B' },
   { when: 'only another has', old: 'B', tasks: [filler('B')], on: 'A' },
-  { when: 'its agent is gone', old: 'X', on: 'A' },
+  { when: 'its node is gone', old: 'X', on: 'A' },
   { when: 'one of three fits, and two may go', old: 'BBA', count: 2, on: 'A', unplaced: 'B', held: LACKS },
   { when: 'the first does not fit, but one is enough', old: 'BBA', count: 1, on: 'A' },
   { when: 'more may go than there are', old: 'A', count: 2, on: 'A' },
-  { when: 'no agent could ever run it', old: 'AB', count: 1, size: 3, on: '', unplaced: 'A', held: /^no agent has 3 cpus/ },
-  { when: 'a dropped task frees room', agents: [A], old: 'A', tasks: [DROPPED], dropped: [DROPPED], on: 'A' },
-  { when: 'a leaving task keeps its room for its successor', agents: [A], old: 'A', tasks: [LEAVING], leaving: [LEAVING], on: '', unplaced: 'A', held: LACKS },
+  { when: 'no node could ever run it', old: 'AB', count: 1, size: 3, on: '', unplaced: 'A', held: /^no node has 3 cpus/ },
+  { when: 'a dropped task frees capacity', agents: [A], old: 'A', tasks: [DROPPED], dropped: [DROPPED], on: 'A' },
+  { when: 'a leaving task keeps its capacity for its successor', agents: [A], old: 'A', tasks: [LEAVING], leaving: [LEAVING], on: '', unplaced: 'A', held: LACKS },
   { when: 'instances differ in size', old: 'AB', tasks: [filler('A'), filler('B')], groupOf: ({ agent }) => waitingGroup(cpus(agent === 'A' ? 2 : 1)), on: 'B', unplaced: 'A', held: LACKS },
-  { when: 'the old task is on a closed agent', agents: [closedAgent(A), B], old: 'A', tasks: [filler('B')], on: '', unplaced: 'A', held: /cordoned/ },
-  { when: 'an old task on an open agent explains it better', old: 'XB', tasks: [filler('A', 2), filler('B')], on: '', unplaced: 'XB', held: LACKS },
-  { when: 'the first open agent explains it', old: 'AB', tasks: [filler('A'), filler('B')], on: '', unplaced: 'AB', held: /nearest: A/ },
-  { when: 'a guarantee needs the room', old: 'A', roles: [guaranteed('db', 3)], on: '', unplaced: 'A', held: /guaranteed to role db$/ },
+  { when: 'the old task is on a closed node', agents: [closedAgent(A), B], old: 'A', tasks: [filler('B')], on: '', unplaced: 'A', held: /cordoned/ },
+  { when: 'an old task on an open node explains it better', old: 'XB', tasks: [filler('A', 2), filler('B')], on: '', unplaced: 'XB', held: LACKS },
+  { when: 'the first open node explains it', old: 'AB', tasks: [filler('A'), filler('B')], on: '', unplaced: 'AB', held: /nearest: A/ },
+  { when: 'a guarantee needs the capacity', old: 'A', roles: [guaranteed('db', 3)], on: '', unplaced: 'A', held: /guaranteed to role db$/ },
   { when: 'a preemption has served it despite the guarantee', old: 'A', roles: [guaranteed('db', 3)], served: new Set(), on: 'A' },
   { when: 'victims are chosen despite the guarantee', old: 'A', roles: [guaranteed('db', 3)], gone: [filler('A')], on: 'A' },
   { when: 'victims do not lift a limit', old: 'A', roles: LIMITED, served: new Set(), on: '', unplaced: 'A', held: /leave out the instance/ },
@@ -68,7 +68,7 @@ test.each<Row>([
   { when: 'quota is owed, and it stays in its pool', agents: POOLS, old: 'A', size: 1, owed: 1, roles: LIMITED, on: 'A' },
   { when: 'quota is owed, and it changes its pool', agents: POOLS, old: 'A', size: 1, owed: 1, group: { constraints: [inPools(['b'])] }, roles: [{ ...roleWith('web'), ...limitedIn('b', 9)[0], limits: cpus(1) }], on: '', unplaced: 'A', held: OWED },
   { when: 'quota is owed, and it changes its role', old: 'A', size: 1, owed: 1, group: { role: rolePath('web/x') }, roles: LIMITED, on: '', unplaced: 'A', held: OWED },
-  { when: 'a leaving task makes room for its own successor', agents: [A, cpuAgent('B', 1)], old: 'B', size: 1.5, tasks: [LEAVING], leaving: [LEAVING], roles: [roleWith('web', { limits: cpus(3) })], on: '', unplaced: 'B', held: /nearest: A, which lacks 1 cpus/ },
+  { when: 'a leaving task frees capacity for its own successor', agents: [A, cpuAgent('B', 1)], old: 'B', size: 1.5, tasks: [LEAVING], leaving: [LEAVING], roles: [roleWith('web', { limits: cpus(3) })], on: '', unplaced: 'B', held: /nearest: A, which lacks 1 cpus/ },
   { when: 'quota is owed, and only the second stays in its pool', agents: [closedAgent(poolAgent('A', 1, 'a')), poolAgent('B', 2, 'b')], old: 'AB', size: 1, owed: 1, roles: [roleWith('web', { limits: cpus(2), pools: [{ name: 'b', guarantees: {}, limits: cpus(9) }] })], on: 'B', unplaced: 'A', held: OWED },
 ])('successors start on "$on" if $when', ({ old, size = 2, group, on, unplaced, held, agents = [A, B], tasks = [], roles = [], gone, ...wish }) => {
   const candidates = old.split('').map((agent) => oldOn(agent));

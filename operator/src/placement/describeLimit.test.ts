@@ -46,28 +46,28 @@ const REASONS = ['NodeNotReady', 'NodeCordoned', 'AgentFrozen', 'InMaintenance']
 // biome-ignore format: a table
 test.each<Row>([
   { when: 'all its pools are at their limits', roles: limitedIn(['spot', 'gpu/a100']), summary: /^role web is at its limit in pool gpu\/a100: cpus limit 1, consumed 0, one instance needs 2; raise the Quota or stop other work of the role in that pool; role web is at its limit in pool spot/, heldBack: ['PoolLimit:gpu/a100', 'PoolLimit:spot'] },
-  { when: 'one is, and the other is full', roles: limitedIn(['spot']), full: 'AB', summary: /^none of 2 agents fits; .*; role web is at its limit in pool spot: [^;]*; raise[^;]*$/, heldBack: ['Insufficient:cpus', 'PoolLimit:spot'] },
-  { when: 'one is, and the other has room', roles: limitedIn(['spot']), summary: /^1 of 2 agents has room; waiting for its turn; [^;]*$/, fits: true },
+  { when: 'one is, and the other is full', roles: limitedIn(['spot']), full: 'AB', summary: /^none of 2 nodes fits; .*; role web is at its limit in pool spot: [^;]*; raise[^;]*$/, heldBack: ['Insufficient:cpus', 'PoolLimit:spot'] },
+  { when: 'one is, and the other has capacity', roles: limitedIn(['spot']), summary: /^1 of 2 nodes has capacity; waiting for its turn; [^;]*$/, fits: true },
   { when: 'the other pool is too small for it', agents: [poolAgent('A', 4, 'spot'), poolAgent('B', 1, 'gpu/a100')], roles: limitedIn(['spot']), summary: /^role web is at its limit in pool spot/ },
   { when: 'the limit of the cluster is reached too', roles: limitedIn(['spot'], { limits: ONE }), summary: /^role web is at its limit: .*; role web is at its limit in pool spot/ },
-  { when: 'quota is promised', roles: LIMITED, promised: { 'Job/apps/a': 1, 'PodSet/apps/b': 2 }, summary: /; role web has 3 cpus .*, which counts as consumed; the largest part is for PodSet b, which has a released Pod without a node$/ },
+  { when: 'quota is promised', roles: LIMITED, promised: { 'Job/apps/a': 1, 'PodSet/apps/b': 2 }, summary: /; role web has 3 cpus .*, which counts as consumed; the largest part is for PodSet b, which has an admitted Pod without a node$/ },
   { when: 'two jobs are promised the same', roles: LIMITED, promised: { 'Job/apps/b': 2, 'Job/apps/a': 2, 'Job/apps/c': 2 }, summary: /the largest part is for Job a$/ },
   { when: 'the promise is to another namespace', roles: LIMITED, promised: { 'Job/secret/a': 3 }, summary: /the largest part is for work in another namespace$/ },
   { when: "the promise counts in its tier's limit", roles: [roleWith('web', { tierLimits: { production: { cpus: 4000 } } })], promised: { 'Job/apps/a': 3 }, summary: /limits tier production .*; role web has 3 cpus .* for Job a$/ },
   { when: 'its Quota was refused', roles: [roleWith('web', { limits: ONE, fault: { kind: 'refused' } as never })], summary: /; the Quota of web was refused, so it evicts nothing/ },
   { when: 'it lists pools that are missing', group: { constraints: [inPools(['spt', 'gpu/a10'])] }, summary: /; pool spt does not exist: .*spot.*; pool gpu\/a10 has no nodes \(the nearest name is gpu\/a100\)$/ },
   { when: 'its listed pools exist and are full', group: { constraints: [inPools(['spot', 'gpu/a100'])] }, full: 'AB', summary: /which lacks 2 cpus\)$/ },
-  { when: 'another listed pool has room', group: { constraints: [inPools(['spt', 'spot'])] }, summary: /^(?!.*does not exist)/, fits: true },
+  { when: 'another listed pool has capacity', group: { constraints: [inPools(['spt', 'spot'])] }, summary: /^(?!.*does not exist)/, fits: true },
   { when: 'a pool is too small for its gang', agents: [poolAgent('A', 5, 'spot'), poolAgent('B', 6, 'gpu/a100')], full: 'AB', group: { gang: { minCount: 3, choosesPool: true } }, summary: /nearest: B/, heldBack: ['Insufficient:cpus', 'Insufficient:cpus PoolTooSmall'] },
   { when: 'a budget keeps it from borrowing', roles: GUARANTEE, group: { tier: 'preemptible', protectedBy: 'pdb' }, summary: /lent only to tasks that can be evicted at any time, and PodDisruptionBudget pdb protects these; remove the budget, or give role web a guarantee$/ },
   { when: 'nothing would repeat it', roles: GUARANTEE, group: { tier: 'preemptible', protectedBy: NOT_REPEATED }, summary: /and no controller is known to repeat these/ },
   { when: 'it could not borrow anyway', roles: GUARANTEE, group: { protectedBy: 'pdb' }, summary: /^(?!.*lent only).*db/ },
   { when: 'a guarantee is kept for a framework', roles: [reclaiming('Guarantee'), roleWith('db', { guarantees: { cpus: 8000 }, isUnlent: true })], group: { tier: 'preemptible' }, summary: /set spec.taskSize of its Framework$/ },
-  { when: 'its own agent has room', group: pinnedTo('B'), summary: /^the agent has room; waiting for its turn$/, fits: true, heldBack: [] },
-  { when: 'its own agent is full', group: pinnedTo('B'), full: 'B', summary: /^the agent has too little cpus free \(it lacks 2 cpus\)$/ },
-  { when: 'its own agent is too small', agents: [cpuAgent('A', 4), cpuAgent('B', 1)], group: pinnedTo('B'), summary: /^the agent is too small for 2 cpus even when empty/ },
-  { when: 'its only allowed agent is too small, and its role at its limit', agents: [cpuAgent('A', 4), cpuAgent('B', 1)], roles: [roleWith('web', { limits: ONE })], group: { constraints: [{ attribute: 'hostname', operator: 'In', values: ['B'] }] }, summary: /^none of 2 agents fits; .*; 1 agent is too small$/ },
-  { when: 'there are many obstacles', agents: [...REASONS.map((reason, at) => closed(`n${at}`, reason)), cpuAgent('A', 4), cpuAgent('B', 1), cpuAgent('C', 1)], full: 'A', summary: /nearest: A.*; 2 agents are too small; 1 agent has other obstacles$/ },
+  { when: 'its own node has capacity', group: pinnedTo('B'), summary: /^the node has free capacity; waiting for its turn$/, fits: true, heldBack: [] },
+  { when: 'its own node is full', group: pinnedTo('B'), full: 'B', summary: /^the node has too little cpus free \(it lacks 2 cpus\)$/ },
+  { when: 'its own node is too small', agents: [cpuAgent('A', 4), cpuAgent('B', 1)], group: pinnedTo('B'), summary: /^the node is too small for 2 cpus even when empty/ },
+  { when: 'its only allowed node is too small, and its role at its limit', agents: [cpuAgent('A', 4), cpuAgent('B', 1)], roles: [roleWith('web', { limits: ONE })], group: { constraints: [{ attribute: 'hostname', operator: 'In', values: ['B'] }] }, summary: /^none of 2 nodes fits; .*; 1 node is too small$/ },
+  { when: 'there are many obstacles', agents: [...REASONS.map((reason, at) => closed(`n${at}`, reason)), cpuAgent('A', 4), cpuAgent('B', 1), cpuAgent('C', 1)], full: 'A', summary: /nearest: A.*; 2 nodes are too small; 1 node has other obstacles$/ },
 ])('the report on a task of 2 CPUs if $when', ({ agents = POOLS, full = '', roles = [], group: more, promised = {}, summary, fits = false, heldBack }) => {
   const group = waitingGroup({ cpus: 2000 }, more);
   const starts = Object.entries(promised).map(([jobKey, cpus]) => ({ ...group, jobKey, instance: 0, agent: agentId(jobKey.startsWith('PodSet') ? NO_AGENT : 'A'), resources: { cpus: cpus * 1000 }, replaces: [] }));
@@ -89,7 +89,7 @@ test.each<Row>([
 test.each<[string, string, readonly RoleSpec[]]>([
   ['the limit of a role', 'remarks', [roleWith('web', { limits: ONE })]],
   ['its limits in the pools', 'remarks', limitedIn(['spot', 'gpu/a100'])],
-  ['full agents', 'state', []],
+  ['full nodes', 'state', []],
 ])('behind %s, another failed check is a change of the kind "%s"', (_cause, kind, roles) => {
   const group = waitingGroup({ cpus: 2000 });
   const simulation = new Simulation({

@@ -153,7 +153,7 @@ function largestHolder(
   const { kind, namespace, name } = parseJobKey(occupancy?.shownKeyOf(largest.key) ?? largest.key);
   if (namespace !== parseJobKey(reader.jobKey).namespace) return 'work in another namespace';
   const isUnplaced = largest.entries.some(({ room }) => room?.agent === NO_AGENT);
-  return `${kind} ${name}${isUnplaced ? ', which has a released Pod without a node' : ''}`;
+  return `${kind} ${name}${isUnplaced ? ', which has an admitted Pod without a node' : ''}`;
 }
 
 /**

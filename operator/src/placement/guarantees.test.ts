@@ -112,13 +112,13 @@ interface Case extends Cluster {
 
 const CASES: readonly Case[] = [
   {
-    name: 'is kept on tainted agents if only they have the resource',
+    name: 'is kept on tainted nodes if only they have the resource',
     gpus: { open: 0, tainted: 8 },
     guarantees: { idle: 1 },
     gets: { tainted: 7 },
   },
   {
-    name: 'that is kept on tainted agents is given to its role',
+    name: 'that is kept on tainted nodes is given to its role',
     gpus: { open: 0, tainted: 8 },
     guarantees: { idle: 1 },
     tasks: [['busy', 'tainted', 7]],
@@ -126,38 +126,38 @@ const CASES: readonly Case[] = [
     gets: { tainted: 1 },
   },
   {
-    name: 'is kept on untainted agents if they are large enough',
+    name: 'is kept on untainted nodes if they are large enough',
     gpus: { open: 6, tainted: 8 },
     guarantees: { idle: 4 },
     gets: { open: 2, tainted: 8 },
   },
   {
-    name: 'closes no tainted agent when the untainted agents are full',
+    name: 'closes no tainted node when the untainted nodes are full',
     gpus: { open: 4, tainted: 8 },
     guarantees: { idle: 4 },
     tasks: [['busy', 'open', 4]],
     gets: { tainted: 8 },
   },
   {
-    name: 'closes no tainted agent when the untainted agents are at their Pod limit',
+    name: 'closes no tainted node when the untainted nodes are at their Pod limit',
     gpus: { atPodLimit: 4, tainted: 8 },
     guarantees: { idle: 4 },
     gets: { tainted: 8 },
   },
   {
-    name: 'is kept on tainted agents as far as it exceeds the untainted agents',
+    name: 'is kept on tainted nodes as far as it exceeds the untainted nodes',
     gpus: { open: 2, tainted: 8 },
     guarantees: { idle: 3 },
     gets: { open: 0, tainted: 7 },
   },
   {
-    name: 'is not kept on dead or cordoned agents',
+    name: 'is not kept on dead or cordoned nodes',
     gpus: { dead: 8, cordoned: 8, tainted: 8 },
     guarantees: { idle: 1 },
     gets: { cordoned: 8, tainted: 7 },
   },
   {
-    name: "keeps room below a parent's limit on every agent",
+    name: "keeps capacity below a parent's limit on every node",
     gpus: { open: 20, tainted: 8 },
     guarantees: { 'eng/idle': 6 },
     limits: { eng: 10 },

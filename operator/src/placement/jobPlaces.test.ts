@@ -105,7 +105,7 @@ test.each<Case & { starts: string }>([
   { when: 'half of the nodes have a device', agents: [withDevice(A, 1, 'a.io/nic'), B], starts: 'B' },
   { when: 'most nodes have it', agents: [withDevice(A, 1, 'a.io/nic'), withDevice(B, 1, 'a.io/nic'), C], starts: 'A' },
   { when: 'most nodes have a GPU', agents: [withDevice(A, 1), withDevice(B, 1), C], starts: 'C' },
-  { when: 'a service spreads over agents, and then zones', agents: [A, B, C], group: { spread: true }, starts: 'ACB' },
+  { when: 'a service spreads over nodes, and then zones', agents: [A, B, C], group: { spread: true }, starts: 'ACB' },
   { when: 'it runs on A and B', agents: [A, B, C], group: { spread: true }, running: 'AB', starts: 'CC' },
   { when: 'a service with GPUs takes a second zone, and then packs', agents: GPU_AGENTS, group: { ...GPU_TASK, spread: true }, starts: 'ACAA' },
   { when: 'there is only one zone', agents: GPU_AGENTS.slice(0, 2), group: { ...GPU_TASK, spread: true }, starts: 'ABA' },

@@ -32,7 +32,7 @@ test.each<{ has: string; group: Partial<TaskGroup>; terms: string[]; canUse?: bo
   { has: 'a list of pools', group: { constraints: [inPools(['a'])] }, terms: [''] },
   { has: 'an excluded node', group: rule('hostname', 'NotIn'), terms: [''] },
   { has: 'a required node', group: rule('hostname', 'In'), terms: [], canUse: false },
-  { has: 'one task per agent', group: rule('hostname', 'NotIn', { perAgent: true }), terms: [], canUse: false },
+  { has: 'one task per node', group: rule('hostname', 'NotIn', { perAgent: true }), terms: [], canUse: false },
   { has: 'a node name as one alternative', group: requiring({ matchExpressions: [is('a', '1')], matchFields: [is('metadata.name', 'n')] }, { matchExpressions: [is('b', '1')], matchFields: [is('metadata.name', 'n', 'NotIn')] }), terms: ['b In 1'] },
   { has: 'alternatives and a volume in two zones', group: { ...requiring(term(is('a', '1')), term(is('a', '2'))), ...rule('hostname', 'In', { volumeTerms: [term(is('zone', 'x')), term(is('zone', 'y'))] }) }, terms: ['a In 1, zone In x', 'a In 1, zone In y', 'a In 2, zone In x', 'a In 2, zone In y'] },
   { has: 'too many alternatives', group: requiring(...Array.from({ length: 17 }, () => term(is('a', '1')))), terms: Array.from({ length: 16 }, () => 'a In 1') },

@@ -42,16 +42,16 @@ function vetoOf({ role, agent, pool, old }: Case) {
 
 // biome-ignore format: a table
 test.each<Case & { rule: string; code?: string }>([
-  { rule: 'a limit holds on an agent of its pool', role: LIMITED, agent: A, code: 'RoleLimit' },
+  { rule: 'a limit holds on a node of its pool', role: LIMITED, agent: A, code: 'RoleLimit' },
   { rule: 'a limit holds for its pool', role: LIMITED, pool: 'a', code: 'RoleLimit' },
   { rule: 'a limit does not hold in another pool', role: LIMITED, agent: B },
   { rule: 'a limit does not hold while the pool is open', role: LIMITED },
   { rule: 'tasks in other pools do not count', role: inA('web', { limits: { cpus: 3000 } }), agent: A },
   { rule: 'a successor takes over quota in its pool', role: LIMITED, agent: A, old: IN_A },
   { rule: 'a successor brings no quota from another pool', role: LIMITED, agent: A, old: IN_B, code: 'RoleLimit' },
-  { rule: 'a guarantee keeps room in its pool', role: GUARANTEED, agent: A, code: 'HeldForGuarantee' },
-  { rule: 'a guarantee keeps no room in another pool', role: GUARANTEED, agent: B },
-  { rule: 'a guarantee that is met keeps no room', role: inA('ops', { guarantees: { cpus: 1000 } }), agent: A },
+  { rule: 'a guarantee keeps capacity in its pool', role: GUARANTEED, agent: A, code: 'HeldForGuarantee' },
+  { rule: 'a guarantee keeps no capacity in another pool', role: GUARANTEED, agent: B },
+  { rule: 'a guarantee that is met keeps no capacity', role: inA('ops', { guarantees: { cpus: 1000 } }), agent: A },
   { rule: 'a guarantee does not block a successor that needs no more', role: GUARANTEED, agent: A, old: IN_A },
 ])('in pools, $rule', ({ code, ...given }) => {
   const veto = vetoOf(given);

@@ -32,11 +32,11 @@ const NOT_EVICTED = 'Mezzo evicts no Pod that is only counted';
 // The task needs 3 CPUs. The node has 4, of which 1 is free.
 // biome-ignore format: a table
 test.each<Partial<Occupancy> & { when: string; total?: number; cause?: string; details?: string }>([
-  { when: 'tasks use the room' },
+  { when: 'tasks use the capacity' },
   { when: 'the second reservation would make it fit', ...reserved(1, 1, 1), cause: 'ReservedForRole:r1' },
   { when: 'its own hold would too', ...reserved(1), ...held(1, 2), cause: 'HeldForThisJob' },
   { when: 'it also needs the hold of another job', ...held(1, 2), cause: 'HeldForOtherJob' },
-  { when: 'it also needs the room of stuck Pods', ...held(0, 1), stuckOn: () => [pod('b', 0.5), pod('a', 0.5), pod('c', 0.5), pod('none', 0)], cause: 'StuckTerminating', details: 'on A, 3 stuck Pods request 1500m cpus, and the largest (apps/a) requests 500m cpus' },
+  { when: 'it also needs the capacity of stuck Pods', ...held(0, 1), stuckOn: () => [pod('b', 0.5), pod('a', 0.5), pod('c', 0.5), pod('none', 0)], cause: 'StuckTerminating', details: 'on A, 3 stuck Pods request 1500m cpus, and the largest (apps/a) requests 500m cpus' },
   { when: 'stuck Pods are too small', stuckOn: () => [pod('a', 1)] },
   { when: 'a counted Pod is in the way', countedOn: () => [pod('a', 2)], details: `on A, 1 counted Pod (apps/a, role ops) requests 2 cpus; ${NOT_EVICTED}` },
   { when: 'it has a negative priority', countedOn: () => [pod('a', 2, { kubePriority: -1, namespace: 'x' })], details: 'on A, 1 counted Pod (in another namespace, role ops) requests 2 cpus; kube-scheduler may preempt those of negative priority, but not for a gang, a Mezzo job or a framework' },

@@ -101,7 +101,7 @@ const task = (cpus: string): Pod => taskPod({ job: 'old', agent: 'a', cpus, stat
 const large = (spec: NonNullable<Node['spec']>): Node =>
   nodeOf('b', { cpu: '8', memory: '1Gi' }, { spec });
 
-const ONLY = 'the only agent does not fit; 1 agent';
+const ONLY = 'the only node does not fit; 1 node';
 const NEAREST = '(nearest: a, which lacks 500m cpus)';
 const FILLED = `${ONLY} is filled by Pods that Mezzo does not manage ${NEAREST}; on a,`;
 
@@ -119,13 +119,13 @@ test.each<[string, Cluster, string, string]>([
     `${FILLED} 1 unmanaged Pod (in another namespace) requests 1 cpus`,
   ],
   [
-    'no foreign Pod that leaves enough room',
+    'no foreign Pod that leaves enough capacity',
     { pods: [foreign('apps', 'db', '200m'), task('800m')] },
     'Insufficient:cpus',
     `${ONLY} has too little cpus free ${NEAREST}`,
   ],
   [
-    'no foreign Pods where a lost task takes the room',
+    'no foreign Pods where a lost task takes the capacity',
     {
       pods: [taskPod({ agent: 'a', status: RUNNING, annotations: { [ANNOTATION.lost]: LOST_AT } })],
     },
@@ -133,13 +133,13 @@ test.each<[string, Cluster, string, string]>([
     'too little cpus free',
   ],
   [
-    'the role for which the room is reserved',
+    'the role for which the capacity is reserved',
     { reserved: ['a', 'db', 1000] },
     'ReservedForRole:db',
-    `${ONLY} has room that is reserved for role db ${NEAREST}`,
+    `${ONLY} has capacity that is reserved for role db ${NEAREST}`,
   ],
   [
-    'no reservation that would not give enough room',
+    'no reservation that would not give enough capacity',
     { reserved: ['a', 'db', 1000], pods: [task('1')] },
     'Insufficient:cpus',
     'too little cpus free',
@@ -148,9 +148,14 @@ test.each<[string, Cluster, string, string]>([
     'the hold of another job',
     { heldFor: 'Batch/apps/other' },
     'HeldForOtherJob',
-    'has room that is held for another job',
+    'has capacity that is reserved for another job',
   ],
-  ["the job's own hold", { heldFor: JOB }, 'HeldForThisJob', 'held for an instance of this job'],
+  [
+    "the job's own hold",
+    { heldFor: JOB },
+    'HeldForThisJob',
+    'reserved for an instance of this job',
+  ],
   [
     'no resource that has been gathered for the job in full',
     {
@@ -187,29 +192,29 @@ test.each<[string, Cluster, string, string]>([
     'too little cpus free',
   ],
   [
-    'the taint of the only agent that is large enough',
+    'the taint of the only node that is large enough',
     {
       otherNodes: [large({ taints: [{ key: 'gpu', effect: 'NoSchedule' }] })],
       needs: { cpus: 3000 },
     },
     'NodeTainted:gpu:NoSchedule',
-    'none of 2 agents fits; 1 agent has the taint gpu:NoSchedule, which the job does not tolerate; 1 agent is too small',
+    'none of 2 nodes fits; 1 node has the taint gpu:NoSchedule, which the job does not tolerate; 1 node is too small',
   ],
   [
-    'all resources if each agent lacks another one',
+    'all resources if each node lacks another one',
     { otherNodes: [large({})], needs: { cpus: 3000, mem: 2 * GIB } },
     'Insufficient:mem',
-    'no agent has all of 3 cpus, 2Gi mem even when empty',
+    'no node has all of 3 cpus, 2Gi mem even when empty',
   ],
   [
-    "the tainted agent that has the role's reservation, not only the limit",
+    "the tainted node that has the role's reservation, not only the limit",
     {
       otherNodes: [large({ taints: [{ key: 'lab', effect: 'NoSchedule' }] })],
       reserved: ['b', 'web', 2000],
       limit: '2',
     },
     'RoleLimit',
-    "1 agent has room only outside the role's reservations, where the role is at its limit; Reservations (r) keep 2 cpus for role web",
+    "1 node has capacity only outside the role's reservations, where the role is at its limit; Reservations (r) keep 2 cpus for role web",
   ],
 ])('the report names %s', (_what, cluster, check, text) => {
   const { summary, heldBack } = reportOn(cluster);
@@ -240,7 +245,7 @@ test('a role at its limit is told of its own reservations, and not of those of o
 
 test('a role at its limit is told that the holds of other jobs count as consumed', () => {
   expect(reportOn({ heldFor: 'Batch/apps/other', limit: '2' }).summary).toMatch(
-    /consumed 1500m, .*; role web has 1500m cpus held for other waiting tasks, which counts as consumed; the largest part is for Batch other$/,
+    /consumed 1500m, .*; role web has 1500m cpus reserved for other waiting tasks, which counts as consumed; the largest part is for Batch other$/,
   );
   expect(reportOn({ heldFor: 'Framework/apps/mezzo-1-0000', limit: '2' }).summary).toMatch(
     /consumed; the largest part is for Framework spark$/,

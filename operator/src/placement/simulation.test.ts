@@ -143,7 +143,7 @@ test.each([
 test.each([
   { when: 'its Reservation is intact', agent: reservedAgent('A', 4, 2), reserved: cpus(2) },
   { when: 'it has shrunk', agent: reservedAgent('A', 4, 1), reserved: cpus(1) },
-  { when: 'the agent is gone', agent: undefined, reserved: {} },
+  { when: 'the node is gone', agent: undefined, reserved: {} },
 ])('a task that started in 2 reserved CPUs has $reserved if $when', ({ agent, reserved }) => {
   const task = { ...own('A', 3), reserved: cpus(2) };
   expect(chargedNow(task, agent)).toEqual({ ...task, reserved });

@@ -22,9 +22,9 @@ export function largerThanAll(
   for (const name in resources) {
     const [needed, largest] = [amountOf(resources, name), largestOf(capacities, name)];
     if (needed > largest)
-      return `no agent has ${formatQuantity(name, needed)} ${name} ${EVEN_WHEN_EMPTY} the largest has ${formatQuantity(name, largest)}; ask for less ${name} or add a larger agent`;
+      return `no node has ${formatQuantity(name, needed)} ${name} ${EVEN_WHEN_EMPTY} the largest has ${formatQuantity(name, largest)}; ask for less ${name} or add a larger node`;
   }
-  return `no agent has all of ${amountsText(resources)} ${EVEN_WHEN_EMPTY} ask for less or add a larger agent`;
+  return `no node has all of ${amountsText(resources)} ${EVEN_WHEN_EMPTY} ask for less or add a larger node`;
 }
 
 /** Returns a message if no agent would lend the task's CPU, however idle the agent is. */
@@ -37,6 +37,6 @@ export function moreThanEverLent(
     return undefined;
   const most = agents.reduce((all, { mostLentCpu = 0 }) => Math.max(all, mostLentCpu), 0);
   return most === 0
-    ? `lending is turned off on every agent, ${WAITING_IS_FUTILE}; turn it on (spec.overcommit of an Agent, --max-revocable-percent of its node agent), or use another tier`
-    : `no agent may lend ${formatQuantity('cpus', needed)} cpus even when idle, ${WAITING_IS_FUTILE}; the most is ${formatQuantity('cpus', most)}; ask for less, raise spec.overcommit.maxRevocableCpuPercent of an Agent, or use another tier`;
+    ? `oversubscription is turned off on every node, ${WAITING_IS_FUTILE}; turn it on (spec.overcommit of an Agent, --max-revocable-percent of its node agent), or use another tier`
+    : `no node may offer ${formatQuantity('cpus', needed)} cpus even when idle, ${WAITING_IS_FUTILE}; the most is ${formatQuantity('cpus', most)}; ask for less, raise spec.overcommit.maxRevocableCpuPercent of an Agent, or use another tier`;
 }

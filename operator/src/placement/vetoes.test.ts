@@ -15,7 +15,7 @@ const PLURALS: Readonly<Record<string, string>> = {
   has: 'have',
   does: 'do',
   breaks: 'break',
-  lends: 'lend',
+  offers: 'offer',
   'already has': 'already have',
 };
 const verbOf = (text: string) => /^(already )?\w+/.exec(text)?.[0] ?? '';
@@ -30,9 +30,9 @@ test.each(Object.entries<Sentence>(SENTENCES))(
 );
 
 test.each([
-  ['NodeCordoned', 1, 'NodeCordoned', '1 agent is cordoned'],
-  ['NodeCordoned', 3, 'NodeCordoned', '3 agents are cordoned'],
-  ['Unknown$&', 1, 'Unknown$&', '1 agent is excluded by Unknown$&'],
+  ['NodeCordoned', 1, 'NodeCordoned', '1 node is cordoned'],
+  ['NodeCordoned', 3, 'NodeCordoned', '3 nodes are cordoned'],
+  ['Unknown$&', 1, 'Unknown$&', '1 node is excluded by Unknown$&'],
 ])('the reason %s of %d closed agents is shown as %s, and "%s"', (reason, agents, code, text) => {
   const veto = closedVeto(reason);
   expect([vetoText(veto), countedSentence(veto, sentenceOf(veto), agents)]).toEqual([code, text]);
@@ -49,9 +49,9 @@ test.each([
   [
     [WIDE, DEEP],
     { cpus: 4000, gpus: 5000 },
-    'no agent has 5 gpus even when empty; the largest has 4;',
+    'no node has 5 gpus even when empty; the largest has 4;',
   ],
-  [[WIDE, DEEP], { cpus: 4000, gpus: 4000 }, 'no agent has all of 4 cpus, 4 gpus even'],
+  [[WIDE, DEEP], { cpus: 4000, gpus: 4000 }, 'no node has all of 4 cpus, 4 gpus even'],
 ])('among the agents %j, a task of %j is too large: %s', (capacities, size, text) => {
   expect(largerThanAll(capacities, size)).toEqual(text && expect.stringContaining(text));
 });
@@ -60,7 +60,7 @@ test.each([
   [[], undefined],
   [[0, undefined], undefined],
   [[0, 2000], undefined],
-  [[0, 0], 'lending is turned off on every agent'],
+  [[0, 0], 'oversubscription is turned off on every node'],
   [[1500, 500], 'the most is 1500m'],
 ])('if agents lend at most %j, a borrower of 2 CPUs is too large: %s', (most, text) => {
   const agents = most.map((mostLentCpu) => (mostLentCpu === undefined ? {} : { mostLentCpu }));

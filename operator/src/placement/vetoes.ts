@@ -12,8 +12,8 @@ export type Sentence = readonly [singular: string, plural?: string];
  * a reservation on another agent.
  */
 const OUTSIDE_RESERVATION: Sentence = [
-  "has room only outside the role's reservations, where the role is at its limit",
-  "have room only outside the role's reservations, where the role is at its limit",
+  "has capacity only outside the role's reservations, where the role is at its limit",
+  "have capacity only outside the role's reservations, where the role is at its limit",
 ];
 
 /** The reasons for which an agent is closed to new tasks, as in `unschedulableReason`. */
@@ -93,27 +93,27 @@ export const SENTENCES = {
     'are avoided, because tasks of the job failed there',
   ],
   Insufficient: ['has too little % free', 'have too little % free'],
-  InsufficientRevocable: ['lends too little revocable %', 'lend too little revocable %'],
+  InsufficientRevocable: ['offers too little revocable %', 'offer too little revocable %'],
   // The next five codes say why resources are `Insufficient`; see `shortageOn`.
   ForeignPods: [
     'is filled by Pods that Mezzo does not manage',
     'are filled by Pods that Mezzo does not manage',
   ],
   ReservedForRole: [
-    'has room that is reserved for role %',
-    'have room that is reserved for role %',
+    'has capacity that is reserved for role %',
+    'have capacity that is reserved for role %',
   ],
   HeldForThisJob: [
-    'has room that is held for an instance of this job',
-    'have room that is held for an instance of this job',
+    'has capacity that is reserved for an instance of this job',
+    'have capacity that is reserved for an instance of this job',
   ],
   HeldForOtherJob: [
-    'has room that is held for another job',
-    'have room that is held for another job',
+    'has capacity that is reserved for another job',
+    'have capacity that is reserved for another job',
   ],
   StuckTerminating: [
-    'has room that is occupied by Pods stuck in Terminating',
-    'have room that is occupied by Pods stuck in Terminating',
+    'has capacity that is occupied by Pods stuck in Terminating',
+    'have capacity that is occupied by Pods stuck in Terminating',
   ],
   // The quota checks return these codes.
   KeptForRollback: OUTSIDE_RESERVATION,
@@ -134,8 +134,8 @@ export const SENTENCES = {
   ],
   // Only the search for victims returns this code.
   BreaksNeededGang: [
-    'has room only if a gang is stopped that another waiting task must run beside',
-    'have room only if a gang is stopped that another waiting task must run beside',
+    'has capacity only if a gang is stopped that another waiting task must run beside',
+    'have capacity only if a gang is stopped that another waiting task must run beside',
   ],
 } as const satisfies Record<string, Sentence>;
 
@@ -174,4 +174,4 @@ export function sentenceAbout(
 
 /** Like `sentenceAbout`, but starts with the number of agents: "3 agents are cordoned". */
 export const countedSentence = (veto: Veto, sentence: Sentence, agents: number): string =>
-  `${agents} ${agents === 1 ? 'agent' : 'agents'} ${sentenceAbout(veto, sentence, agents)}`;
+  `${agents} ${agents === 1 ? 'node' : 'nodes'} ${sentenceAbout(veto, sentence, agents)}`;

@@ -21,7 +21,7 @@ test('a Framework reports a taskSize that fits no node, until such a node joins'
       type: 'TaskSizeFits',
       status: 'False',
       reason: 'TaskSizeTooLarge',
-      message: expect.stringContaining('no agent has 12 cpus even when empty; the largest has 8'),
+      message: expect.stringContaining('no node has 12 cpus even when empty; the largest has 8'),
     },
   ]);
   all.node('large', { cpu: '16', memory: '8Gi' });

@@ -82,22 +82,22 @@ describe('a reservation is bound', () => {
 describe('the reason why a reservation is not bound', () => {
   test.each<[string, Partial<ReservationObject['spec']>, string, string]>([
     [
-      'the agent does not exist',
+      'the node does not exist',
       { agent: 'x' },
       'NoAgentMatches',
-      'spec.agent x is not an agent of this cluster',
+      'spec.agent x is not a node of this cluster',
     ],
     [
-      'no agent matches',
+      'no node matches',
       { selector: { disk: 'nvme' } },
       'NoAgentMatches',
-      'spec.selector matches no agent',
+      'spec.selector matches no node',
     ],
     [
-      'too few agents match',
+      'too few nodes match',
       { selector: {}, count: 4 },
       'NoAgentMatches',
-      'bound on 2 of 4 agents; 2 match; label more agents, or lower spec.count',
+      'bound on 2 of 4 nodes; 2 match; label more nodes, or lower spec.count',
     ],
     [
       'its TTL has expired',
@@ -106,16 +106,16 @@ describe('the reason why a reservation is not bound', () => {
       'it has expired (spec.ttlSeconds)',
     ],
     [
-      'no agent is that large',
+      'no node is that large',
       { selector: {}, resources: { cpus: '9' } },
       'LargerThanAgents',
-      'bound on 0 of 1 agents; 2 match; the closest match, b, lacks 2500m cpus (has 6500m free and unreserved of 8); reserve less, or add a larger node',
+      'bound on 0 of 1 nodes; 2 match; the closest match, b, lacks 2500m cpus (has 6500m free and unreserved of 8); reserve less, or add a larger node',
     ],
     [
-      'no agent has enough free resources',
+      'no node has enough free resources',
       { selector: {}, resources: { cpus: '7' } },
       'NotEnoughFree',
-      'bound on 0 of 1 agents; 2 match; the closest match, b, lacks 500m cpus (has 6500m free and unreserved of 8); reserve less, add a matching node, or drain and uncordon one',
+      'bound on 0 of 1 nodes; 2 match; the closest match, b, lacks 500m cpus (has 6500m free and unreserved of 8); reserve less, add a matching node, or drain and uncordon one',
     ],
   ])('%s', (_why, spec, reason, message) => {
     const agents = [agent('a', 4000), agent('b', 8000, 1500)];
@@ -141,7 +141,7 @@ describe('a reservation whose agent is missing', () => {
       missing: [{ name: 'b', sinceMs: NOW_MS }],
       reason: 'AgentAway',
       message:
-        'agent b is gone; the reservation takes effect again when that node returns, or when another matching node has enough free capacity',
+        'node b is gone; the reservation takes effect again when that node returns, or when another matching node has enough free capacity',
     });
   });
   test('takes a substitute at once', () => {
@@ -191,7 +191,7 @@ describe("changes to a reservation's amounts", () => {
       resources: { cpus: 2000 },
       reason: 'NotEnoughFree',
       message:
-        'spec.resources does not fit, so the previous amounts stay in effect: bound on 0 of 1 agents; 1 match; the closest ' +
+        'spec.resources does not fit, so the previous amounts stay in effect: bound on 0 of 1 nodes; 1 match; the closest ' +
         'match, a, lacks 500m cpus (has 2500m free and unreserved of 4); reserve less, add a matching node, or drain and uncordon one',
     });
   });
@@ -232,7 +232,7 @@ describe('a refined (child) reservation', () => {
     const bound = bind([base, finer('f', { agent: 'b' })], [agent('a', 4000), agent('b', 4000)]);
     expect(bound.get('f')).toMatchObject({
       reason: 'NoAgentMatches',
-      message: 'spec.agent b is not an agent of this cluster on which spec.parent base is bound',
+      message: 'spec.agent b is not a node of this cluster on which spec.parent base is bound',
     });
   });
   test.each<[string, Partial<ReservationObject['spec']>, string]>([
@@ -324,8 +324,8 @@ describe('a bound reservation', () => {
   test.each<[string, ReservationObject]>([
     ['grows', reservation('old', { agent: 'a', resources: { cpus: '3' } }, holding('1'))],
     ['was waiting', reservation('old', { agent: 'a' }, holding('2', []))],
-    ['selects its agent now', reservation('old', { selector: {} }, { on: [] })],
-    ['names its agent now', reservation('old', { agent: 'a' }, holding('2', ['deleted']))],
+    ['selects its node now', reservation('old', { selector: {} }, { on: [] })],
+    ['names its node now', reservation('old', { agent: 'a' }, holding('2', ['deleted']))],
   ])('keeps its resources when an older one %s', (_what, old) => {
     const bound = bind([old, young()], [agent('a', 3000)]);
     expect(bound.get('young')).toMatchObject({ agents: ['a'], reason: 'Bound' });

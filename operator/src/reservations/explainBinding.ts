@@ -35,10 +35,10 @@ export function explainBinding(search: AgentSearch): Explanation {
   if (down.length === 0)
     return { reason: 'Bound', message: `bound on ${agents.join(', ')}${back}` };
   const advice =
-    spec.agent === undefined ? ', or delete the Node to have another agent chosen' : '';
+    spec.agent === undefined ? ', or delete the Node object to have another node chosen' : '';
   return {
     reason: 'AgentNotReady',
-    message: `agent ${listed(down.map(({ name }) => name))} is not ready, so the resources reserved there cannot be used and count against no quota; repair the node${advice}`,
+    message: `node ${listed(down.map(({ name }) => name))} is not ready, so the resources reserved there cannot be used and count against no quota; repair the node${advice}`,
   };
 }
 
@@ -50,7 +50,7 @@ export function explainSuspension(
   if (reopened.length === 0) return { reason, message };
   return {
     reason: reason === 'Bound' ? 'AwaitingQuota' : reason,
-    message: `${message}; other work took its quota while ${listed(reopened)} was closed, so the room there returns only as quota becomes free; stop other tasks of the role, or raise the Quota`,
+    message: `${message}; other work took its quota while ${listed(reopened)} was closed, so the capacity there returns only as quota becomes free; stop other tasks of the role, or raise the Quota`,
   };
 }
 
@@ -85,7 +85,7 @@ function missingAgentMessage(spec: AgentSearch['spec'], names: readonly string[]
     spec.agent === undefined ? ', or when another matching node has enough free capacity' : '';
   return {
     reason: 'AgentAway',
-    message: `agent ${listed(names)} is gone; the reservation takes effect again when that node returns${other}`,
+    message: `node ${listed(names)} is gone; the reservation takes effect again when that node returns${other}`,
   };
 }
 
@@ -95,11 +95,11 @@ function shortfallMessage(search: AgentSearch): Explanation {
   if (matching.length === 0) {
     const what =
       spec.agent === undefined
-        ? `spec.selector matches no agent${within}`
-        : `spec.agent ${spec.agent} is not an agent of this cluster${within}`;
+        ? `spec.selector matches no node${within}`
+        : `spec.agent ${spec.agent} is not a node of this cluster${within}`;
     return { reason: 'NoAgentMatches', message: what };
   }
-  const soFar = `bound on ${agents.length} of ${wanted} agents; ${matching.length} match`;
+  const soFar = `bound on ${agents.length} of ${wanted} nodes; ${matching.length} match`;
   if (search.refusal !== undefined)
     return { ...search.refusal, message: `${soFar}; ${search.refusal.message}` };
   const usable = closed.filter((agent) => fits(needed, agent.total));
@@ -107,13 +107,13 @@ function shortfallMessage(search: AgentSearch): Explanation {
     const others = nearest === undefined ? '' : ', and the others lack free resources';
     return {
       reason: 'AgentsClosed',
-      message: `${soFar}; no new reservation is bound on ${listed(closed.map(({ name, closed: why }) => `${name} (${why})`))}${others}; it is bound once a matching agent is open and has room`,
+      message: `${soFar}; no new reservation is bound on ${listed(closed.map(({ name, closed: why }) => `${name} (${why})`))}${others}; it is bound once a matching node is open and has free capacity`,
     };
   }
   if (nearest === undefined)
     return {
       reason: 'NoAgentMatches',
-      message: `${soFar}; label more agents, or lower spec.count`,
+      message: `${soFar}; label more nodes, or lower spec.count`,
     };
   const { agent, available } = nearest;
   const lack = shortfall(needed, available);

@@ -102,8 +102,8 @@ describe('RESERVE', () => {
     ['nothing', 'the operation has no resources', [{}, { resources: {} }]],
     ['an operation without a reservation', 'the operation has no reservation', [{}, { stack: [] }]],
     [
-      'a reservation on an agent that has reached the maximum',
-      'agent a already has 256 reservations, the maximum; unreserve some first',
+      'a reservation on a node that has reached the maximum',
+      'node a already has 256 reservations, the maximum; unreserve some first',
       [
         { unreserved: { cpus: 9000 } },
         {},
@@ -172,8 +172,8 @@ describe('UNRESERVE', () => {
       ],
     ],
     [
-      'on several agents by selector',
-      'reservation s applies to several agents and cannot be reduced on one of them; lower its spec.count or spec.resources (kubectl edit mres s), or delete it',
+      'on several nodes by selector',
+      'reservation s applies to several nodes and cannot be reduced on one of them; lower its spec.count or spec.resources (kubectl edit mres s), or delete it',
       [
         { parts: [part('s', 2000)] },
         back({ cpus: 1000 }),

@@ -280,7 +280,7 @@ export function reservationLimitFault({
   for (const reservation of reservations.values()) if (reservation.spec.agent === agent) here += 1;
   return here < MAX_PER_AGENT
     ? undefined
-    : `agent ${agent} already has ${here} reservations, the maximum; unreserve some first`;
+    : `node ${agent} already has ${here} reservations, the maximum; unreserve some first`;
 }
 
 export function lacks(what: string, wanted: Resources, has: Resources): string {
@@ -318,7 +318,7 @@ export const isOnOneAgent = ({ spec, status }: ReservationObject): boolean =>
 
 /** Why a reservation on several agents cannot be reduced, and what to do instead. */
 export const onSeveralAgents = (reservation: string): string =>
-  `reservation ${reservation} applies to several agents and cannot be reduced on one of them; lower its spec.count or spec.resources (kubectl edit mres ${reservation}), or delete it`;
+  `reservation ${reservation} applies to several nodes and cannot be reduced on one of them; lower its spec.count or spec.resources (kubectl edit mres ${reservation}), or delete it`;
 
 /** True when the object still has the resources from which a change was planned. */
 export const isUnchanged = (object: ReservationObject, from: Resources): boolean =>

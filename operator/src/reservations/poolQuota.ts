@@ -75,7 +75,7 @@ function whyPromised({ roles, kept, consumed }: QuotaUse, share: Share): string 
       ];
       const total = amountOf(sumOf(parts), resource);
       if (promised > 0 && total > amount)
-        return `on ${agent} it ${describeOverrun({ limit, resource, total, promised })}; it is bound when that promise ends, or when you raise the Quota`;
+        return `on ${agent} it ${describeOverrun({ limit, resource, total, promised })}; it is bound when those tasks no longer need it, or when you raise the Quota`;
     }
   }
   return undefined;

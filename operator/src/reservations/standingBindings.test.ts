@@ -56,7 +56,7 @@ test.each<[string, Arrival]>([
     },
   ],
   [
-    'causes no search for one that is larger than every agent',
+    'causes no search for one that is larger than every node',
     {
       older: [reservation('a', '5')],
       arrives: reservation('z', '2'),
@@ -66,7 +66,7 @@ test.each<[string, Arrival]>([
     },
   ],
   [
-    'leaves a new, large agent to one that was too large',
+    'leaves a new, large node to one that was too large',
     {
       older: [reservation('a', '5')],
       arrives: reservation('z', '5'),
@@ -86,7 +86,7 @@ test.each<[string, Arrival]>([
     },
   ],
   [
-    'leaves a substitute to one whose agent is gone',
+    'leaves a substitute to one whose node is gone',
     {
       older: [reservation('a', '3')],
       arrives: reservation('z', '3'),

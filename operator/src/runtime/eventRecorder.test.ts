@@ -22,7 +22,7 @@ interface StoredEvent extends KubeObject {
   readonly series?: { readonly count: number; readonly lastObservedTime: string };
 }
 
-const preempted = (name: string, note = 'made room for web-1'): EventInput => ({
+const preempted = (name: string, note = 'freed capacity for web-1'): EventInput => ({
   regarding: { ref: PODS, namespace: 'team', name, uid: `uid-${name}` },
   type: 'Warning',
   reason: 'TaskPreempted',
@@ -65,7 +65,7 @@ describe('EventRecorder', () => {
         reason: 'TaskPreempted',
         action: 'Preempt',
         type: 'Warning',
-        note: 'made room for web-1',
+        note: 'freed capacity for web-1',
         regarding: { apiVersion: 'v1', kind: 'Pod', namespace: 'team', name: 'batch-3' },
       },
     ]);
@@ -133,7 +133,7 @@ describe('EventRecorder', () => {
   test('creates a separate event for a different note, a different object, or after a quiet period', async () => {
     const { clock, recorder, stored } = setUp();
     recorder.record(preempted('batch-3'));
-    recorder.record(preempted('batch-3', 'made room for db-0'));
+    recorder.record(preempted('batch-3', 'freed capacity for db-0'));
     recorder.record(preempted('batch-4'));
     await clock.advance(7 * 60_000);
     recorder.record(preempted('batch-4'));

@@ -28,7 +28,7 @@ export function whyNotPreempting(
 ): string | undefined {
   if (role === undefined) return undefined;
   const fromMs = preemptsFromMs(role, sinceMs);
-  const others = 'other tasks might make room, but role';
+  const others = 'other tasks might free capacity, but role';
   if (fromMs === undefined)
     return `${others} ${role.spec.path} may not preempt (spec.preemption.enabled of its Role)`;
   return fromMs <= nowMs

@@ -257,7 +257,7 @@ test('a workload preempts a lower tier and gets the freed capacity', async () =>
   const demo = await open('demo', 'production');
   await leader.preemption.consider();
   demo.requestReport();
-  expect(demo.report).toContain('1 task is being stopped to make room on node-1');
+  expect(demo.report).toContain('1 task is being stopped to free capacity on node-1');
   expect(draft.pod?.metadata.deletionTimestamp).toBeUndefined();
 
   await leader.preemption.reconcile(demo.key);

@@ -25,8 +25,8 @@ const tierLimited = (path: string, tier: string, count: number) =>
 test.each<Partial<EntitlementInput> & { rule: string; cover?: Cover; bounds: Record<string, number | undefined> }>([
   { rule: 'a role without demand has no bound', bounds: { c: undefined, 'c/.': undefined, 'a/x': undefined, 'c/x': undefined } },
   { rule: 'a role without demand has no base share', cover: 'base', bounds: { c: undefined, 'c/.': undefined } },
-  { rule: 'unlent room is not divided', unlent: cpus(4), bounds: { a: 4, b: 4 } },
-  { rule: 'unlent room takes nothing from guarantees', unlent: cpus(8), roles: [guaranteed('a', 6)], bounds: { a: 6, b: 0 } },
+  { rule: 'unlent capacity is not divided', unlent: cpus(4), bounds: { a: 4, b: 4 } },
+  { rule: 'unlent capacity takes nothing from guarantees', unlent: cpus(8), roles: [guaranteed('a', 6)], bounds: { a: 6, b: 0 } },
   { rule: 'a task that is larger than the cluster is no demand', demand: [sized('a', 1, 13), ALL_B], bounds: { a: 0, b: 12 } },
   { rule: "nor one that exceeds a parent's limit", roles: [roleWith('a', { limits: cpus(3) })], demand: [sized('a/x', 1, 4), ALL_B], bounds: { a: 0, b: 12 } },
   { rule: 'nor one that exceeds the limit of its tier', roles: [tierLimited('a', 'preemptible', 3)], demand: [sized('a', 1, 4), ALL_B], bounds: { a: 0, b: 12 } },

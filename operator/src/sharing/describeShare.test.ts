@@ -20,8 +20,8 @@ const PRODUCTION = { tier: 'production' } as const;
 test.each<{ when: string; roles?: RoleSpec[]; running?: CountedClass[]; role?: string; options?: Parameters<typeof describeShare>[3]; useless?: string; text?: RegExp }>([
   { when: 'a role borrows', text: /^role w is below its fair share while role a borrows capacity, which may be reclaimed after a wait of 30 s from tasks that have run 300 s \(eviction rule "fair share"\)$/ },
   { when: 'many do', running: ['d', 'c', 'b', 'a'].map((role) => tasksOf(role, 3)), text: /while roles a, b, c and 1 more borrow capacity/ },
-  { when: 'the room of one is useless', running: [tasksOf('a', 6), tasksOf('b', 6)], useless: 'a', text: /while role b borrows/ },
-  { when: 'all borrowed room is useless', useless: 'a' },
+  { when: 'the capacity of one is useless', running: [tasksOf('a', 6), tasksOf('b', 6)], useless: 'a', text: /while role b borrows/ },
+  { when: 'all borrowed capacity is useless', useless: 'a' },
   { when: 'the role has its share', running: [tasksOf('a', 6), tasksOf('w', 6)] },
   { when: 'evictions are blocked in a pool', options: { isBlocked: true, pool: 'p' }, text: /^role w is below its fair share in pool p while role a borrows capacity$/ },
   { when: 'it has a guarantee', roles: [FAIR, guaranteed('w')], running: [exempt(tasksOf('a', 12))], text: /below its guarantee .* may be reclaimed .*"guarantee"/ },
@@ -53,5 +53,5 @@ test.each<{ when: string; factors: Record<string, Record<string, number>>; text?
   const sharesOf = (byPath: Record<string, number>) => new Map(Object.entries(byPath).map(([path, factor]) => [path, { used: 0.756, due: 0.5, factor }]));
   const byPool = new Map(Object.entries(factors).map(([pool, byPath]) => [pool, sharesOf(byPath)]));
   const books = { roles: [roleWith('*', { past: { byPool } })], hasPools: byPool.size > 1 } as unknown as ShareBooks;
-  expect(describePastUse(books, 'a/x', [...byPool.keys()])).toBe(text && `past use multiplies the weight of ${text} (76% used, 50% due)`);
+  expect(describePastUse(books, 'a/x', [...byPool.keys()])).toBe(text && `usage history multiplies the weight of ${text} (76% used, 50% due)`);
 });

@@ -63,7 +63,7 @@ export function describeShare(
 const CROWDED_OUT = "production Pods hold more than their role's part, and are never reclaimed";
 export const LIMIT_PRODUCTION = 'limit the tier production in spec.tierLimits of the Quotas';
 
-const ONLY_WITH_CONSENT = `which is held by ${ARE_ESSENTIAL}: a fair share takes them only if their namespace has the label ${NAMESPACE_TIER}=preemptible and their disruption budgets keep one disruption; if a rollout has an extra Pod, its room comes back after at most 600 s`;
+const ONLY_WITH_CONSENT = `which is held by ${ARE_ESSENTIAL}: a fair share takes them only if their namespace has the label ${NAMESPACE_TIER}=preemptible and their disruption budgets keep one disruption; if a rollout has an extra Pod, its capacity comes back after at most 600 s`;
 
 const isExempt = (book: ShareBook, taskClass: TaskClass): boolean =>
   book.countOf(taskClass, GRADE.exempt) === book.countOf(taskClass);
@@ -119,5 +119,5 @@ export function describePastUse(
   const { path, pool, used, due, factor } = lowest;
   const whose = path === ownPath(role) ? `role ${role}'s own work` : `role ${path}`;
   const where = hasPools ? ` in pool ${pool}` : '';
-  return `past use multiplies the weight of ${whose}${where} by ${factor.toFixed(2)} (${Math.round(100 * used)}% used, ${Math.round(100 * due)}% due)`;
+  return `usage history multiplies the weight of ${whose}${where} by ${factor.toFixed(2)} (${Math.round(100 * used)}% used, ${Math.round(100 * due)}% due)`;
 }

@@ -74,7 +74,7 @@ test.each([
   { of: 'a sibling', role: 'p/a', reclaim: 'FairShare', afterMs: 2 },
   { of: 'an outsider', role: 'q', reclaim: 'FairShare', afterMs: 1 },
   { of: 'its own role', role: 'p/b', reclaim: 'FairShare', afterMs: 1 },
-  { of: 'its own role, if no level owes it room', role: 'p/b', reclaim: 'Guarantee', afterMs: 3 },
+  { of: 'its own role, if no level owes it capacity', role: 'p/b', reclaim: 'Guarantee', afterMs: 3 },
 ] as const)('the level that times the reclaim from $of', ({ role, reclaim, afterMs }) => {
   const timed = (path: string, ms: number) => roleWith(path, { sharing: { ...DEFAULT_SHARING, reclaim: 'Guarantee', afterMs: ms } });
   const roles = [roleWith('*', { topLevelSharing: { ...DEFAULT_SHARING, reclaim, afterMs: 1 } }), timed('p', 2), timed('p/b', 3)];

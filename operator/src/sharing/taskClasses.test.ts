@@ -38,7 +38,7 @@ test.each<{ rule: string; bound: Bound; classes: CountedClass[]; inner?: number[
   { rule: 'production is covered beyond it', bound: cpus(5), classes: [sized(6, 1, { tier: 'production' }), sized(1, 1)], covered: [6, 0] },
   { rule: 'an inner bound comes first', bound: cpus(5), classes: [sized(9, 1), sized(9, 2)], inner: [2, 0], covered: [3, 1] },
   { rule: 'a gang is covered as a whole', bound: cpus(3), classes: [sized(4, 1, { gang: { minCount: 4 } }), sized(9, 0.5)], covered: [0, 6] },
-  { rule: 'a gang keeps the room of a lost member', bound: cpus(5), classes: [sized(3, 1, { gang: { minCount: 4 } }), sized(9, 0.5)], covered: [4, 2] },
+  { rule: 'a gang keeps the capacity of a lost member', bound: cpus(5), classes: [sized(3, 1, { gang: { minCount: 4 } }), sized(9, 0.5)], covered: [4, 2] },
   { rule: 'the parts of a gang are covered together', bound: cpus(7), classes: GANG, covered: [2, 3] },
   { rule: 'or not at all', bound: cpus(5), classes: GANG, covered: [0, 0] },
   { rule: 'an exempt task uses up a share', bound: cpus(5), classes: [graded(sized(1, 6), 'exempt', 1), sized(9, 1)], isShare: true, covered: [0, 0] },

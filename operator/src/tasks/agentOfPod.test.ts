@@ -54,7 +54,7 @@ test.each<[string, Pod, string | undefined]>([
     'b',
   ],
   [
-    'a Pod of others is not believed to be chosen for an agent',
+    'a Pod of others is not believed to be chosen for a node',
     podOf(SOMEBODYS, { chosen: 'a', nominated: 'b' }),
     'b',
   ],

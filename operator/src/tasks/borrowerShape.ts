@@ -123,10 +123,10 @@ export function borrowingObstacleOf(spec: Pod['spec']): BorrowingObstacle | unde
 export function describeObstacle(obstacle: BorrowingObstacle, whyRequests: string): string {
   switch (obstacle.kind) {
     case 'devices':
-      return `a Pod with devices cannot borrow, and this one has ${obstacle.names.join(', ')}; choose another tier`;
+      return `a Pod with devices cannot be revocable, and this one has ${obstacle.names.join(', ')}; choose another tier`;
     case 'podLevelCpu':
-      return 'only the CPU requests of containers can move to lent CPU, but the Pod requests CPU in spec.resources, which Kubernetes also fills in if that has limits; set resources only on the containers, or choose another tier';
+      return 'only the CPU requests of containers can move to idle CPU, but the Pod requests CPU in spec.resources, which Kubernetes also fills in if that has limits; set resources only on the containers, or choose another tier';
     case 'cpuRequests':
-      return `a Pod of tier revocable runs on lent CPU, but container ${obstacle.names[0]} still requests cpu; ${whyRequests}`;
+      return `a Pod of tier revocable runs on idle CPU, but container ${obstacle.names[0]} still requests cpu; ${whyRequests}`;
   }
 }

@@ -79,7 +79,7 @@ test.each<[string, Statuses, Partial<Pod['spec']>]>([
   ['a Pod that runs', { web: { restartCount: 0, state: RUNS } }, {}],
   ['an init container that is done', { init: { restartCount: 0, state: end(0, 9) } }, {}],
   [
-    'an agent that was restarted',
+    'a node that was restarted',
     { web: { restartCount: 1, state: RUNS, lastState: end(255, 9, 'Unknown') } },
     {},
   ],

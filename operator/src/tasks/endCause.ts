@@ -85,7 +85,7 @@ export function endOfPod(pod: Pod): EndCause | undefined {
 
 const UNREACHABLE: TaskEnd = {
   cause: 'unreachable',
-  message: 'the agent did not come back in time',
+  message: 'the node did not come back in time',
 };
 const REMOVED: TaskEnd = { cause: 'removed', message: 'the Pod was removed before it ended' };
 
@@ -258,7 +258,7 @@ function stopOf(pod: Pod, state: ContainerState | undefined): TaskEnd {
   const intent = annotations[ANNOTATION.intent];
   if (by !== undefined) return { cause: 'preempted', message: `preempted by ${by}` };
   if (intent === 'preempt') return { cause: 'preempted', message: why ?? 'preempted' };
-  if (intent === 'drain') return { cause: 'drained', message: why ?? 'the agent is being drained' };
+  if (intent === 'drain') return { cause: 'drained', message: why ?? 'the node is being drained' };
   const disruption = disruptionOf(pod);
   if (disruption !== undefined) return disruption;
   if (neverRan(state))
@@ -274,7 +274,7 @@ function containerEnd(pod: Pod, container: string, state: ContainerState | undef
     return { cause: 'outOfMemory', message: `Memory limit exceeded${detail}` };
   if (ended.reason === CONTAINER_UNKNOWN)
     return hasRun(pod, container)
-      ? { cause: 'vanished', message: `The agent lost the container${detail}` }
+      ? { cause: 'vanished', message: `The node lost the container${detail}` }
       : { cause: 'vanishedDuringLaunch', message: `${CONTAINER_UNKNOWN}${detail}` };
   if (startedAtOf(state) === undefined)
     return { cause: 'launchFailed', message: `${ended.reason ?? 'not started'}${detail}` };

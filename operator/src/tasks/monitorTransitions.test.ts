@@ -29,9 +29,9 @@ beforeEach(() => {
 describe('a Pod that a kubelet refused', () => {
   test('is counted once, with the reason', () => {
     const pod = all.pod(taskPod());
-    const refused = { phase: 'Failed' as const, reason: 'OutOfcpu', message: 'no room' };
+    const refused = { phase: 'Failed' as const, reason: 'OutOfcpu', message: 'no capacity' };
     all.report(pod.metadata.name, refused);
-    all.report(pod.metadata.name, { ...refused, message: 'still no room' });
+    all.report(pod.metadata.name, { ...refused, message: 'still no capacity' });
     expect(refusals).toEqual(['OutOfcpu']);
   });
   test('does not count a Pod that ran and then failed as refused', () => {

@@ -45,11 +45,11 @@ const MAX_TRIES = 8;
 const RETRY: BackOff = { firstMs: 50, longestMs: 5_000 };
 const CHANGED: LaunchFailure = {
   reason: 'Unavailable',
-  message: 'the Pod changed while it was being released, and is placed again',
+  message: 'the Pod changed while it was being admitted, and is placed again',
 };
 const ROOM_LOST: LaunchFailure = {
   reason: 'Unavailable',
-  message: 'another Pod took its room while the Pod was being released, so it is placed again',
+  message: 'another Pod took its capacity while the Pod was being admitted, so it is placed again',
 };
 
 /**

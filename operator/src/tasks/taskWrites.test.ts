@@ -18,7 +18,7 @@ import {
 } from './taskWrites.ts';
 
 const NOW_MS = SIMULATION_START_MS + 600_000;
-const ORDER = { cause: 'preemption', why: 'makes room', nowMs: NOW_MS } as const;
+const ORDER = { cause: 'preemption', why: 'frees capacity', nowMs: NOW_MS } as const;
 
 let clock: FakeClock;
 let all: OperatorWorld;
@@ -48,7 +48,7 @@ describe('a task that is stopped', () => {
     all.report(pod.metadata.name, ended(exitCode, isoTime(NOW_MS + offByMs)));
     const task = taskViewOf(stored(pod));
     expect(task).toMatchObject({
-      state: { state: 'KILLED', reason: 'makes room' },
+      state: { state: 'KILLED', reason: 'frees capacity' },
       terminalAtMs: NOW_MS + offByMs,
     });
     all.api.delete(PODS, { name: pod.metadata.name, namespace: 'apps' }, { gracePeriodSeconds: 0 });

@@ -48,7 +48,7 @@ const ROWS: readonly Row[] = [
     owed: { eng: 0 },
   },
   {
-    name: 'requires room in every guaranteed resource, including memory and GPUs',
+    name: 'requires capacity in every guaranteed resource, including memory and GPUs',
     guarantees: { ml: { gpus: 8000, mem: 10 * GIB } },
     consumed: { ml: { gpus: 1000, mem: 6 * GIB } },
     waiting: [

@@ -40,7 +40,7 @@ function make(ref: ResourceRef, name: string, spec: object, status: object): voi
 test('sums pending instances by role and tier, with the longest wait', () => {
   const wait = (ref: ResourceRef, name: string, tier: string, seconds: number): void => {
     const since = isoTime(clock.nowMs() - seconds * 1000);
-    const pending = { instances: 2, since, summary: 'no agent has room' };
+    const pending = { instances: 2, since, summary: 'no node has capacity' };
     make(ref, name, { role: 'web', tier, template }, { counts: { pending: 2 }, pending });
   };
   wait(SERVICE_JOBS, 'a', 'production', 90);

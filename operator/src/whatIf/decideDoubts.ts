@@ -64,11 +64,11 @@ const DOUBTS: readonly (readonly [
   ],
   [
     (facts) => (facts.isServed ? othersOf(facts, isCut(facts)) : []),
-    (names) => `not all instances of ${names} were evaluated, and they may take its room`,
+    (names) => `not all instances of ${names} were evaluated, and they may take its capacity`,
   ],
   [
     (facts) => (facts.isShort ? othersOf(facts, ({ shrinks }) => shrinks) : []),
-    (names) => `it may get the room that ${names} would give up`,
+    (names) => `it may get the capacity that ${names} would give up`,
   ],
   [
     ({ subject, subjects }) =>
@@ -81,7 +81,7 @@ const DOUBTS: readonly (readonly [
             other.claims.includes(claim),
         ),
       ),
-    (names) => `another workload mounts claim ${names} too, which may tie both to one agent`,
+    (names) => `another workload mounts claim ${names} too, which may tie both to one node`,
   ],
   [
     ({ isServed, cluster, waitingRoles }) =>

@@ -88,12 +88,12 @@ function describeLine(setting: Setting, line: Line, outcome: Outcome, subject: S
   if (room === tasks.length)
     return {
       ...part,
-      unjudged: `whether all ${together} instances of the gang have room; none starts otherwise`,
+      unjudged: `whether all ${together} instances of the gang have capacity; none starts otherwise`,
     };
   return {
     ...part,
     agents: [],
-    why: `the gang starts ${together} instances or none, and there is room for ${room}; for the next one: ${why}`,
+    why: `the gang starts ${together} instances or none, and there is capacity for ${room}; for the next one: ${why}`,
   };
 }
 
@@ -101,7 +101,7 @@ const UNEQUAL_MEMBERS = 'the exact victims, because its Pods differ in size';
 
 /** Replaces a reason that may name objects of other namespaces. */
 const BLOCKED =
-  'preemption is blocked, because the tasks that could make room may not be evicted now';
+  'preemption is blocked, because the tasks that could free capacity may not be evicted now';
 
 function whyNoPlan({ hidesOtherNamespaces }: Setting, outcome: Outcome): string {
   const noPlan = outcome.decisions.find((decision) => decision.noPlan)?.noPlan;

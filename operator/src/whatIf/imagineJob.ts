@@ -97,9 +97,9 @@ const AFTER_PARENTS = 'it starts only once the jobs in spec.after allow it';
 
 function omissionOf({ job, mayReadClaims }: ImaginedJob): string | undefined {
   if (!mayReadClaims && hasClaims(podTemplateOf(job.spec)))
-    return `which agents can mount the job's volume claims, because you may not get persistentvolumeclaims in namespace ${job.metadata.namespace}`;
+    return `which nodes can mount the job's volume claims, because you may not get persistentvolumeclaims in namespace ${job.metadata.namespace}`;
   return hasInstanceClaims(job.spec)
-    ? 'which agents can mount the claims of spec.volumeClaimTemplates'
+    ? 'which nodes can mount the claims of spec.volumeClaimTemplates'
     : undefined;
 }
 

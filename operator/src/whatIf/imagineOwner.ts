@@ -179,7 +179,7 @@ function missingPods(parts: readonly GuestPart[], groups: number, running: reado
 const pauseNote = ({ pods }: World, head: GuestPod): string[] =>
   !head.guest.gang && !givesWay(head) && pods.list().some((pod) => givesWay(pod) && hasNode(pod))
     ? [
-        'the room of pause Pods and of counted Pods of negative priority, which it takes before it waits or stops any task',
+        'the capacity of pause Pods and of counted Pods of negative priority, which it takes before it waits or stops any task',
       ]
     : [];
 
@@ -190,10 +190,10 @@ function omissionsOf(
   const { volumeClaimTemplates = [], replicatedJobs = [] } = object.spec;
   return [
     volumeClaimTemplates.length > 0 &&
-      'which agents can mount the claims of spec.volumeClaimTemplates',
+      'which nodes can mount the claims of spec.volumeClaimTemplates',
     !mayReadClaims &&
       parts.some(({ pod }) => hasClaims(pod)) &&
-      'which agents can mount its volume claims, because you may not get persistentvolumeclaims',
+      'which nodes can mount its volume claims, because you may not get persistentvolumeclaims',
     replicatedJobs.length > parts.length && 'the jobs that start after others have completed',
   ].filter((text) => text !== false);
 }

@@ -37,9 +37,7 @@ export function supposeReads(real: KubeApi, objects: readonly KubeObject[]) {
     if (named === undefined && !isProvisioned) return { metadata, spec };
     const volumeName = `${namespace}/${name}`;
     volumes.set(volumeName, { metadata: { name }, spec: { accessModes: spec.accessModes } });
-    notes.add(
-      `PersistentVolumeClaim ${name} is assumed to get a volume that every agent can mount`,
-    );
+    notes.add(`PersistentVolumeClaim ${name} is assumed to get a volume that every node can mount`);
     return { metadata, spec: { ...spec, volumeName }, status: { phase: 'Bound' } };
   }
 

@@ -69,7 +69,7 @@ describe('a what-if query', () => {
   test("reports an agent's Pod limit when the requested instances would exceed it", async () => {
     expect(await ask('10m', { instances: 21 })).toMatchObject({
       starts: [{ agent: 'node-1', instances: 20 }],
-      why: 'the only agent does not fit; 1 agent is at its Pod limit',
+      why: 'the only node does not fit; 1 node is at its Pod limit',
     });
   });
 
@@ -241,7 +241,7 @@ describe('a gang', () => {
     all.pod(taskPod({ status: RUNNING }));
     expect(await ask('1', gang(8))).toMatchObject({
       starts: [],
-      why: expect.stringContaining('starts 8 instances or none, and there is room for 7'),
+      why: expect.stringContaining('starts 8 instances or none, and there is capacity for 7'),
     });
     expect((await ask('1', gang(4, 'hostname'))).starts).toEqual([
       { agent: 'node-2', instances: 4 },

@@ -109,6 +109,6 @@ function addMoves(
     line.tasks.every((task) => task.group === group) &&
     lines.every((other) => other === line || rehearsal.servedOf(other) === 0);
   if (isAlone) return withMoves(cluster, answer, { group, together: line.together });
-  const moves = 'whether moving running tasks would make room';
+  const moves = 'whether moving running tasks would free capacity';
   return { ...answer, unjudged: [answer.unjudged ?? [], moves].flat().join('; ') };
 }

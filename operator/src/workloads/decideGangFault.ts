@@ -89,7 +89,7 @@ function exceedsCluster(group: TaskGroup, policy: GangPolicy, words: Words): Job
   if (room === undefined)
     return {
       reason: 'TopologyKeyNotFound',
-      message: `${words.keyField}: no agent has the attribute or label \`${topologyKey}\`; correct the key, or label the nodes`,
+      message: `${words.keyField}: no node has the attribute or label \`${topologyKey}\`; correct the key, or label the nodes`,
     };
   if (room >= minCount) return undefined;
   const where = topologyKey === undefined ? '' : ` within one value of \`${topologyKey}\``;
@@ -110,7 +110,7 @@ function exceedsCluster(group: TaskGroup, policy: GangPolicy, words: Words): Job
   const lower = `lower ${words.count}${doRequestsMatter ? ' or the requests' : ''}`;
   return {
     reason: 'GangTooLarge',
-    message: `${words.field}: ${minCount} ${words.members} must run together, but the agents that match the job could hold at most ${room}${inPool}${where} even when empty${given}; ${change}${lower}, or add nodes`,
+    message: `${words.field}: ${minCount} ${words.members} must run together, but the nodes that match the job could hold at most ${room}${inPool}${where} even when empty${given}; ${change}${lower}, or add nodes`,
   };
 }
 

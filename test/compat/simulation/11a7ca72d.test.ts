@@ -70,7 +70,7 @@ const EXPECTED_CHANGES: readonly RegExp[] = [
   /^Job late: (spec\.activeDeadlineSeconds|metadata\.annotations\.mezzo\.dev\/deadline-(credit|extended-until)): /,
   // Two sentences have become more exact.
   /^ServiceJob site: status\.\S+: "(.*) is starting, keeps failing or has ended(.*)" became "\1 has not run for long enough yet\2"$/,
-  /^AdhocJob train: status\.\S+: "(.*) it gathers room against fair shares (until \S+)" became "\1 \2 it gathers room against the fair shares of the roles that were ahead"$/,
+  /^AdhocJob train: status\.\S+: "(.*) it reserves capacity against fair shares (until \S+)" became "\1 \2 it reserves capacity against the fair shares of the roles that were ahead"$/,
   /^Framework (mezzo-1-0000|workers): status\.subscribedAt: /,
 ];
 

@@ -71,7 +71,7 @@ const EXPECTED_CHANGES: readonly RegExp[] = [
   // Reclaim is no longer promised to a gang that its own Quota holds back.
   /^PodSet gang-tune-\w+: status\.\S+: "(.*); role lab is below its fair share [^;]*" became "\1"$/,
   // The reason begins with its cause: this cluster has no node agents.
-  /^ServiceJob borrower: status\.\S+: "(.*)(none of 2 .*)" became "\1no node lends idle CPU: .*; \2"$/,
+  /^ServiceJob borrower: status\.\S+: "(.*)(none of 2 .*)" became "\1no node offers idle CPU: .*; \2"$/,
   // The framework has subscribed again, and its role has no demand any more.
   /^Framework mezzo-1-0000: status\.subscribedAt: /,
   /^Role batch: status\.(entitlement\.\w+|pools): /,

@@ -67,9 +67,9 @@ const EXPECTED_CHANGES: readonly RegExp[] = [
   // A job whose victim is stopping gets no advice to raise its Quota.
   /^ServiceJob rush: status\.\S+: "(.*); raise the Quota or stop other work of the role(.*)" became "\1\2"$/,
   // Work beyond its role's share now says why it reclaims nothing.
-  /^\w+ (embed|deployment-search-\w+): status\.\S+: "(.*)" became "\2; role [^;]* its share of cpus \(see mezzo role tree\); eviction rule \\"fair share\\" gives it no room"$/,
+  /^\w+ (embed|deployment-search-\w+): status\.\S+: "(.*)" became "\2; role [^;]* its share of cpus \(see mezzo role tree\); eviction rule \\"fair share\\" gives it no capacity"$/,
   // The same; the 160m that are gathered for this job no longer count as lacking, and a counted Pod is named.
-  /^AdhocJob tuning: status\.\S+: "(.*)lacks 230m cpus\)(.*)" became "\1lacks 70m cpus\); on mezzo-node-1, 1 counted Pod [^;]*; Mezzo evicts no Pod that is only counted\2; role [^;]* its share of cpus \(see mezzo role tree\); eviction rule \\"fair share\\" gives it no room"$/,
+  /^AdhocJob tuning: status\.\S+: "(.*)lacks 230m cpus\)(.*)" became "\1lacks 70m cpus\); on mezzo-node-1, 1 counted Pod [^;]*; Mezzo evicts no Pod that is only counted\2; role [^;]* its share of cpus \(see mezzo role tree\); eviction rule \\"fair share\\" gives it no capacity"$/,
   /^AdhocJob tuning: status\.pending\.heldBack\.1\.shortfall\.cpus: "230m" became "70m"$/,
   // The framework has subscribed again, and its role has no demand any more.
   /^Framework mezzo-1-0000: (status\.subscribedAt|spec\.suppressedRoles): /,

@@ -45,11 +45,11 @@ const MEASURED = {
 const SHOW_NOTHING: { readonly [query: string]: string } = {
   'Mezzo / Pending instances / B': 'no Pod is refused; the drill `alerts` has a refused Pod',
   'Mezzo / Preemptions in an hour / A':
-    'nobody has to make room; the drill `alerts` has preemptions',
-  'Mezzo: agents / Borrowers limited by the actuator / A': 'there is none by default',
-  'Mezzo: agents / Borrowers limited by the actuator / B': 'there is none by default',
+    'nobody has to free capacity; the drill `alerts` has preemptions',
+  'Mezzo: nodes / Revocable Pods limited by the actuator / A': 'there is none by default',
+  'Mezzo: nodes / Revocable Pods limited by the actuator / B': 'there is none by default',
   ...(createNodeHostFiles().readText('/proc/pressure/cpu') === undefined && {
-    'Mezzo: agents / Share of the time in which a task waited for a CPU / A':
+    'Mezzo: nodes / Share of the time in which a task waited for a CPU / A':
       'the kernel of this machine does not count it',
   }),
 };

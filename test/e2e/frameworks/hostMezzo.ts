@@ -173,7 +173,7 @@ export class HostMezzo {
 
   async #streamsOfAgents(): Promise<number> {
     const log = await this.operator.process.logTail(10_000);
-    return log.split('agent serves executors').length - 1;
+    return log.split('node agent serves executors').length - 1;
   }
 
   get #started(): Parts {

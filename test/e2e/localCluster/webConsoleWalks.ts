@@ -189,9 +189,9 @@ export function webConsoleSuite(web: WebConsole, shared: Shared): void {
       }),
     );
 
-    walk('a job that is too large says so as kubectl does, and leads to the agents', () =>
+    walk('a job that is too large says so as kubectl does, and leads to the nodes', () =>
       web.visit('jobs/ServiceJob/lab/huge', async (page) => {
-        const title = page.locator('h2', { hasText: 'instance waits: no agent has 999 cpus' });
+        const title = page.locator('h2', { hasText: 'instance waits: no node has 999 cpus' });
         const shown = await title.innerText();
         expect(`1 instance waits: ${await whyWaits('huge', 'lab')}`).toContain(shown);
         await page.click('tr:has-text("Too little cpus free") a[title="Show them"]');

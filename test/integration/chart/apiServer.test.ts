@@ -784,13 +784,13 @@ describe('the admission policy for agents', () => {
     };
     await eventually(async () =>
       expect(await patch(asAgent, 'node-b')).toContain(
-        'the agent on node node-a may not write Agent node-b',
+        'the node agent on node node-a may not write Agent node-b',
       ),
     );
     expect(await patch(asAgent, 'node-a')).toBe('patched');
     const unbound = await cluster.kubectl(['create', 'token', 'mezzo-agent', '-n', NAMESPACE]);
     const stray = await patch(await kubeconfigWithToken('unbound', unbound), 'node-a');
-    expect(stray).toContain("the agent's token names no node");
+    expect(stray).toContain("the node agent's token names no node");
   }, 60_000);
 });
 

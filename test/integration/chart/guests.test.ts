@@ -248,8 +248,8 @@ describe('the admission policies', () => {
     ['changes the record of', 'released', 'only record', annotate('mezzo.dev/admitted-as')],
     ['fails', 'gated', 'only write nominatedNodeName', { status: { phase: 'Failed' } }],
     ['writes the status of', 'running', 'while it has no node', { status: { message: 'x' } }],
-    ['releases', 'system', 'may not release Pods', RELEASE],
-    ['releases', 'own', 'may not release Pods', RELEASE],
+    ['releases', 'system', 'may not admit Pods', RELEASE],
+    ['releases', 'own', 'may not admit Pods', RELEASE],
     ['untracks', 'olderOfJob', ALLOWED, finalize(['other.dev/x'], 'now')],
     ['tracks', 'untracked', ALLOWED, finalize([TRACKING], null)],
     ['tracks', 'older', "only remove a Job's finalizer", finalize([TRACKING], null)],
@@ -345,7 +345,7 @@ describe('the admission policies', () => {
     ['admits', 'gated', 'the watchdog may only', RELEASE],
     ['nominates', 'gated', 'the watchdog may only', NOMINATE],
     ['labels', 'counted', 'only record', label('a', 'b')],
-    ['nominates', 'standIn', 'may not release Pods', NOMINATE],
+    ['nominates', 'standIn', 'may not admit Pods', NOMINATE],
   ])('the watchdog %s a Pod (%s): %s', patchesOf(WATCHDOG));
 
   test.each<Row>([
@@ -491,8 +491,8 @@ describe('without an operator', () => {
     expect(await requests()).toEqual({ cpu: '0', memory: '0' });
     await patch(operator, { status: { phase: 'Running' } });
     await rescue.step(false);
-    expect(await resize(operator, 'limits')).toContain('may not release Pods');
-    expect(await resize(other, 'requests')).toContain('may not release Pods');
+    expect(await resize(operator, 'limits')).toContain('may not admit Pods');
+    expect(await resize(other, 'requests')).toContain('may not admit Pods');
     expect(await requests()).toEqual(resources.requests);
     await api.close();
     for (const pod of [operator, other]) await admin.delete(PODS, keyOf(pod));

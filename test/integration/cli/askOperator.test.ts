@@ -81,7 +81,7 @@ test('what-if predicts the placement of a job without creating it', async () => 
   expect(small).toMatchObject({ code: 0, stderr: '' });
   expect(small.stdout).toMatch(/^web: 2 of 2 instances would start now\n {2}on mezzo-fake-/);
   const large = await run('what-if', '-f', await manifest({ resources: { cpus: '64' } }));
-  expect(large.stdout).toContain('it waits: no agent has 64 cpus even when empty');
+  expect(large.stdout).toContain('it waits: no node has 64 cpus even when empty');
   expect((await all.kube.list(SERVICE_JOBS, { namespace: NAMESPACE })).items).toEqual([]);
 }, 120_000);
 
@@ -121,7 +121,7 @@ test('update waits until all instances have the new template, and diff lists the
   const third = await run('job', 'update', '-f', large, '--timeout', '3s');
   expect(third).toMatchObject({
     code: 1,
-    stdout: expect.stringMatching(/^web is still in progress: .* no agent has 64 cpus/),
+    stdout: expect.stringMatching(/^web is still in progress: .* no node has 64 cpus/),
   });
   await all.remove(SERVICE_JOBS, 'web');
 }, 180_000);
@@ -207,7 +207,7 @@ test('through the port forward, an administrator sees all objects, and a user se
     stderr: '',
   });
   expect(await run('top', 'agents', '--as=ann')).toMatchObject({
-    stdout: expect.stringContaining('no agents, as far as this service account may list them'),
+    stdout: expect.stringContaining('no nodes, as far as this service account may list them'),
     stderr: expect.stringContaining('are left out'),
   });
 }, 60_000);

@@ -57,7 +57,7 @@ const specOf = async (path: string): Promise<unknown> =>
 const template = { image: 'web:1', resources: { cpus: '1' } };
 
 describe('jobs', () => {
-  const WHY = '1 of 2 instances run, 1 waits: no agent has 64 cpus even when empty';
+  const WHY = '1 of 2 instances run, 1 waits: no node has 64 cpus even when empty';
   const condition = { type: 'Ready', status: 'False', reason: 'InstancesPending', message: WHY };
   const revisions = [
     { revision: 2, hash: 'b', image: 'web:2' },

@@ -46,7 +46,7 @@ export function keepsTheRules(name: string, rules: readonly Rule[]): void {
       roles: ['*', 'conformance/a', 'conformance/b'] as const,
     };
     // A newly elected leader returns 503 until its caches are synced.
-    await eventually('room for tasks', async () => {
+    await eventually('capacity for tasks', async () => {
       const missing = await missingRoom(settings);
       if (missing !== undefined) throw new Error(missing);
       return true;

@@ -132,7 +132,7 @@ describe('preemption', () => {
       const front = (await all.notesOn('front')).join('\n');
       const cheap = (await all.notesOn('cheap')).join('\n');
       expect(front).toMatch(
-        /PreemptionStarted: evicts team\/cheap-\S+ to make room on mezzo-fake-\d for instance 0/,
+        /PreemptionStarted: evicts team\/cheap-\S+ to free capacity on mezzo-fake-\d for instance 0/,
       );
       expect(front).toMatch(/PreemptionCompleted: instance 0 was placed on mezzo-fake-\d/);
       expect(cheap).toMatch(
@@ -168,7 +168,7 @@ describe('preemption', () => {
     await all.running('vip', 1);
     await all.pending(
       'small',
-      /none of 2 agents fits; 1 agent breaks the constraint on hostname; 1 agent has too little cpus free/,
+      /none of 2 nodes fits; 1 node breaks the constraint on hostname; 1 node has too little cpus free/,
     );
   }, 120_000);
 });
@@ -189,9 +189,9 @@ describe('maintenance', () => {
       type: 'Ready',
       reason: 'Frozen',
     });
-    expect(condition.message).toBe('1 agent(s) accept no new tasks; the Pods there keep running');
+    expect(condition.message).toBe('1 node(s) accept no new tasks; the Pods there keep running');
     await job('late', { template: template('100m'), ...on('mezzo-fake-1') });
-    await all.pending('late', /1 agent is in a maintenance window/);
+    await all.pending('late', /1 node is in a maintenance window/);
     expect((await all.running('stay', 1))[0]?.metadata.uid).toBe(before?.metadata.uid);
     await all.remove(MAINTENANCE_WINDOWS, 'freeze');
     await all.running('late', 1);
@@ -236,7 +236,7 @@ describe('a Reservation', () => {
     await job('outside', { template: template('1'), ...on('mezzo-fake-1') });
     await all.pending(
       'outside',
-      /1 agent has room that is reserved for role ops \(nearest: mezzo-fake-1, which lacks 500m cpus\)/,
+      /1 node has capacity that is reserved for role ops \(nearest: mezzo-fake-1, which lacks 500m cpus\)/,
     );
     await job('inside', { role: 'ops', template: template('1'), ...on('mezzo-fake-1') });
     await all.running('inside', 1);

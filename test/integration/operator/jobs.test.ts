@@ -320,7 +320,7 @@ describe('a job that cannot run reports the reason', () => {
       /^spec\.template\.resources\.cpus: one instance needs 1, the limit of role `small` is 300m/,
     );
     await all.make(SERVICE_JOBS, 'giant', { role: 'web', template: template('5') });
-    await all.pending('giant', 'no agent has 5 cpus even when empty; the largest has 2');
+    await all.pending('giant', 'no node has 5 cpus even when empty; the largest has 2');
     await all.remove(SERVICE_JOBS, 'huge');
     await all.remove(SERVICE_JOBS, 'giant');
   }, 60_000);
@@ -363,7 +363,7 @@ describe('a job that cannot run reports the reason', () => {
       reason: 'ImagePullBackOff',
     });
     expect(condition.message).toBe(
-      '0 of 1 instances run; instance 0 on bare: ImagePullBackOff: Back-off pulling image "registry.example/tpyo:1"; check spec.template.image and whether the agents can pull it',
+      '0 of 1 instances run; instance 0 on bare: ImagePullBackOff: Back-off pulling image "registry.example/tpyo:1"; check spec.template.image and whether the nodes can pull it',
     );
     await all.remove(SERVICE_JOBS, 'typo');
     await all.cluster.kubectl(['delete', 'node', 'bare', '--wait=false']);

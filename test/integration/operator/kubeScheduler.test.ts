@@ -260,7 +260,7 @@ describe('guests', () => {
       const untilReason = (text: RegExp) =>
         untilPasses(async () => expect(await reasons()).toMatch(text), 1_000);
       await stage.change(cut, { template: { metadata: { labels: { version: '2' } } } });
-      await untilReason(/the rollout needs the room .*PodDisruptionBudget.*relax/);
+      await untilReason(/the rollout needs the capacity .*PodDisruptionBudget.*relax/);
       await stage.change(budget, { minAvailable: 1 });
       await untilReason(/has replaced all running Pods.*scale the Deployment to 2/);
       const running = () =>

@@ -141,10 +141,10 @@ describe('a Quota', () => {
       reason: 'GuaranteesAboveCapacity',
     });
     expect(condition.message).toMatch(
-      /add up to 5 including this quota, but the live agents have only 4; lower guarantees by 1/,
+      /add up to 5 including this quota, but the live nodes have only 4; lower guarantees by 1/,
     );
     const ops = await join('ops');
-    await eventually('offers of both agents', () =>
+    await eventually('offers of both nodes', () =>
       Promise.resolve(ops.held.length === 2 ? true : undefined),
     );
     await all.change(QUOTAS, 'dev', { spec: { force: true } });
@@ -160,7 +160,7 @@ describe('a Quota', () => {
 describe('a Reservation', () => {
   test('rescinds the offer that contains its resources, and survives an operator restart', async () => {
     const ops = await join('ops');
-    await eventually('offers of both agents', () =>
+    await eventually('offers of both nodes', () =>
       Promise.resolve(ops.held.length === 2 ? true : undefined),
     );
     await all.make(RESERVATIONS, 'kept', {
@@ -169,7 +169,7 @@ describe('a Reservation', () => {
       selector: { 'kubernetes.io/hostname': 'mezzo-fake-2' },
     });
     await all.condition(RESERVATIONS, 'kept', { type: 'Ready', reason: 'Bound' });
-    await eventually('less to be offered of that agent', () => {
+    await eventually('less to be offered of that node', () => {
       const here = ops.held.filter((offer) => offer.agent === 'mezzo-fake-2');
       return Promise.resolve(here.length === 1 && here[0]?.cpus['*'] === 0.5 ? true : undefined);
     });
@@ -239,7 +239,7 @@ test('declined resources are offered again within milliseconds', async () => {
 
 test('planned maintenance appears in offers, and frameworks with resources on the agent get inverse offers', async () => {
   const ops = await join('ops');
-  await eventually('offers of both agents', () =>
+  await eventually('offers of both nodes', () =>
     Promise.resolve(ops.held.length === 2 ? true : undefined),
   );
   await all.make(MAINTENANCE_WINDOWS, 'tomorrow', {

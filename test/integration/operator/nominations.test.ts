@@ -88,7 +88,7 @@ test('a restarted kube-scheduler counts a stand-in again while its victim stops'
   ]);
   await create('outsider', '2');
   await all.make(SERVICE_JOBS, 'urgent', { ...job, tier: 'production', template: template('2') });
-  await eventually('a stand-in', async () => {
+  await eventually('a blocking Pod', async () => {
     const { items } = await all.kube.list<Pod>(PODS, { namespace: 'mezzo-system' });
     return items.find(({ status }) => status?.nominatedNodeName === NODE);
   });

@@ -56,7 +56,7 @@ describe('a backlog of equal Jobs', () => {
     world.apply({ kind: 'node', name: 'node-2', cpus: 25 });
     await world.pass(10);
     expect(started(jobs)).toEqual(first(25));
-    expect([countSaying(world, 'none of 2 agents'), countSaying(world, 'equal jobs')]).toEqual([
+    expect([countSaying(world, 'none of 2 nodes'), countSaying(world, 'equal jobs')]).toEqual([
       10, 5,
     ]);
   });
@@ -123,10 +123,10 @@ describe('a backlog of equal Jobs', () => {
     world.apply({ kind: 'node', name: 'node-2', cpus: 1 });
     queue(world, 'batch/job', 31);
     await world.pass(45);
-    expect(countSaying(world, 'ahead of it, and wait for free room;')).toBe(20);
+    expect(countSaying(world, 'ahead of it, and wait for free capacity;')).toBe(20);
     world.quota('batch', { limits: { cpus: 1 } });
     await world.pass(11);
-    expect(countSaying(world, 'wait for quota under a limit, or for free room;')).toBe(20);
+    expect(countSaying(world, 'wait for quota under a limit, or for free capacity;')).toBe(20);
     await world.pass(310);
     expect(countSaying(world, 'wait for quota under a limit;')).toBe(20);
     queue(world, 'batch/urgent', 85, {

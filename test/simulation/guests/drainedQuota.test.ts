@@ -116,7 +116,7 @@ describe.each(['Job', 'AdhocJob'] as const)('while a drained %s fits on no node'
     const { world, backlog } = await stranded();
     expect(backlog.running).toHaveLength(0);
     expect(world.events(backlog.gated[0])).toMatch(
-      /role web is at its limit: .* raise the Quota .* 2 cpus held for other waiting tasks/,
+      /role web is at its limit: .* raise the Quota .* 2 cpus reserved for other waiting tasks/,
     );
     await world.pass(600);
     expect(backlog.running).toHaveLength(2);

@@ -67,7 +67,7 @@ const CAUSES: readonly { name: string; act: (scene: Scene) => unknown; why: RegE
       shop.strategy = { maxSurge: '25%', maxUnavailable: '25%' };
       shop.rollOut();
     },
-    why: /the rollout of its Deployment has no other room for Pod \S+$/,
+    why: /the rollout of its Deployment has no other capacity for Pod \S+$/,
   },
   {
     name: 'a limit',

@@ -18,8 +18,8 @@ test('a gang whose victims go in two waves says how many are being stopped, and 
   await world.pass(10);
   expect([first.running.length, second.running.length]).toEqual([0, 3]);
   expect(world.why('apps/gang')).toMatch(
-    /2 tasks are being stopped to make room on node-1, and 4 more later/,
+    /2 tasks are being stopped to free capacity on node-1, and 4 more later/,
   );
   await world.pass(20);
-  expect(world.why('apps/gang')).toMatch(/4 tasks are being stopped to make room on node-1 \(/);
+  expect(world.why('apps/gang')).toMatch(/4 tasks are being stopped to free capacity on node-1 \(/);
 });

@@ -54,7 +54,12 @@ describe.each([
     world.live.some(({ metadata, spec }) => metadata.name.startsWith('taker') && spec.nodeName);
 
   test.each([
-    { does: 'takes the room of a successor for its guarantee', guarantee: 1, replicas: 4, lost: 0 },
+    {
+      does: 'takes the capacity of a successor for its guarantee',
+      guarantee: 1,
+      replicas: 4,
+      lost: 0,
+    },
     { does: 'leaves it to the successor for a fair share', guarantee: 0, replicas: 4, lost: 1 },
     { does: 'leaves it to the successor of an only replica', guarantee: 1, replicas: 1, lost: 1 },
   ])('$does', async ({ guarantee, replicas, lost }) => {

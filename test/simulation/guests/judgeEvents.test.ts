@@ -36,7 +36,7 @@ test.each([
   };
   const verdicts = (note: string) =>
     [whileEmptyMs, clock.nowMs()].map((atMs) => isTrue(note, atMs));
-  expect(verdicts('1 of 1 agents has room')).toEqual([true, false]);
-  expect(verdicts('1 agent is filled by Pods that Mezzo does not manage')).toEqual([false, true]);
+  expect(verdicts('1 of 1 nodes has capacity')).toEqual([true, false]);
+  expect(verdicts('1 node is filled by Pods that Mezzo does not manage')).toEqual([false, true]);
   expect(verdicts('on node-1, 1 counted Pod (role batch) requests 1 cpus')).toEqual([false, false]);
 });

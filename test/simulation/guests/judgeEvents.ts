@@ -155,13 +155,13 @@ const ABOUT_AGENTS: readonly (readonly [RegExp, AgentTest])[] = [
     },
   ],
   [
-    /^room that is reserved for role (\S+)/,
+    /^capacity that is reserved for role (\S+)/,
     (subject, node, role) =>
       !isWithin(subject.guest.role, role) &&
       poolsOn(subject, node).some((pool) => pool.role === role),
   ],
   [
-    /^room that is occupied by Pods stuck/,
+    /^capacity that is occupied by Pods stuck/,
     (subject, node) => podsOn(subject, node).some(({ stopped }) => stopped !== undefined),
   ],
   [
@@ -173,7 +173,7 @@ const ABOUT_AGENTS: readonly (readonly [RegExp, AgentTest])[] = [
         .some((quota) => isWithin(quota.role, role) && namesIn(quota.guarantees).length > 0),
   ],
   [
-    /^room$/,
+    /^capacity$/,
     (subject, node) => {
       const staying = podsOn(subject, node).filter(
         ({ placed, endedMs = Infinity }) =>
@@ -203,7 +203,7 @@ const SENTENCES: readonly (readonly [
   RegExp,
   (subject: Subject, ...details: string[]) => boolean,
 ])[] = [
-  [/^(\d+)(?: of \d+)? agents? (?:has|have|is|are) (.*)/, isTrueOfAgents],
+  [/^(\d+)(?: of \d+)? nodes? (?:has|have|is|are) (.*)/, isTrueOfAgents],
   [
     /^on (\S+), (\d+) counted Pods? /,
     (subject, name, count) =>
@@ -212,7 +212,7 @@ const SENTENCES: readonly (readonly [
       ).length >= Number(count),
   ],
   [
-    /^no agent has .* even when empty/,
+    /^no node has .* even when empty/,
     (subject) =>
       subject.facts.nodes.every(
         (node) => isTooSmall(subject, node) || subject.facts.hasEdit(node, subject.sinceMs),

@@ -91,7 +91,7 @@ test('a rollout that would need both an old Pod and a spare task evicts neither,
   await world.pass(30);
   expect([front.running.length, larger(), pad.created]).toEqual([3, 0, 6]);
   expect(world.events(front.pods.find(isGated))).toMatch(
-    /the rollout evicts no old Pod, because the larger .* add room/,
+    /the rollout evicts no old Pod, because the larger .* add capacity/,
   );
   front.strategy = { maxSurge: '25%', maxUnavailable: 1 };
   front.scale(3);

@@ -15,7 +15,7 @@ describe('a waiting Pod is told', () => {
     const world = await GuestWorld.start({ nodes: [8] });
     await world.deploy('web/shop', 3, { tier: 'production' });
     const train = world.run(BatchJob, 'batch/train', 4, { cpus: 2, ...GANG });
-    const lack = /for 4 instances: beside the instances that fit, 1 agent has too little cpus free/;
+    const lack = /for 4 instances: beside the instances that fit, 1 node has too little cpus free/;
     await world.untilEvent(() => train.gated[0], lack, 15);
   });
 
@@ -185,7 +185,7 @@ test('an eviction of a gang does not say that all its members ran on one node', 
   await world.deploy('batch/train', 4, { ...GANG, podSpec: { terminationGracePeriodSeconds: 0 } });
   await world.deploy('web/shop', 1, { tier: 'production' });
   expect(notesOf(world, 'PreemptionStarted')).toMatch(
-    /^evicts (batch\/train\S+ ){4}to make room on node-\d for a Pod/,
+    /^evicts (batch\/train\S+ ){4}to free capacity on node-\d for a Pod/,
   );
 });
 
@@ -206,7 +206,7 @@ test('a victim of reclaim learns that its room was borrowed', async () => {
   await world.launch(BatchJob, 'batch/work', 2);
   await world.deploy('web/shop', 1);
   expect(notesOf(world, 'TaskPreempted')).toContain(
-    "a task within its role's fair share goes before a task whose room is borrowed",
+    "a task within its role's fair share goes before a task whose capacity is borrowed",
   );
 });
 

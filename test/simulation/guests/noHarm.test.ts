@@ -219,7 +219,9 @@ describe('a PriorityClass', () => {
     const patient = world.run(Deployment, 'batch/patient', 1, plan);
     await world.pass(30);
     expect(low.created).toBe(2);
-    expect(world.events(patient.gated[0])).toMatch(/might make room, but .*preemptionPolicy Never/);
+    expect(world.events(patient.gated[0])).toMatch(
+      /might free capacity, but .*preemptionPolicy Never/,
+    );
     low.scale(1);
     await world.until(() => patient.running.length === 1);
   });

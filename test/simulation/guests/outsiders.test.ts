@@ -203,7 +203,7 @@ describe('a released Pod that is not bound', () => {
     world.scheduler.isPaused = false;
     await world.until(() => second.running.length === 1, 60);
     expect([second.created, second.pods.map(placeOf)]).toEqual([1, ['node-1']]);
-    expect(world.events(second.pods[0])).toContain('RoomLost: its room on node-2 was lost');
+    expect(world.events(second.pods[0])).toContain('RoomLost: its capacity on node-2 was lost');
   });
 
   test('gives up its room after 30 s if Mezzo does not know the obstacle', async () => {
@@ -215,7 +215,7 @@ describe('a released Pod that is not bound', () => {
     await world.pass(25);
     expect(other.running).toEqual([]);
     await world.until(() => other.running.length === 1, 10);
-    await world.untilEvent(() => stuck.pods[0], /NotBound: .* has given up its room/, 30);
+    await world.untilEvent(() => stuck.pods[0], /NotBound: .* has given up its capacity/, 30);
     await world.untilAllocated('team/a', 1);
   });
 

@@ -3,7 +3,7 @@ import { QUOTAS } from '../../../common/schema/mezzoKinds.ts';
 import { BatchJob } from './controllers.ts';
 import { GuestWorld } from './guestWorld.ts';
 
-const STOPPING = /being stopped to make room/;
+const STOPPING = /being stopped to free capacity/;
 
 /** The role `batch` holds the whole cluster with Pods that stop slowly. */
 async function fullOf(count: number) {
@@ -34,7 +34,7 @@ test('a job says for how many of its waiting instances room is being made', asyn
   world.service('new', 'web', 4);
   await world.pass(25);
   expect(world.why('new')).toMatch(STOPPING);
-  expect(world.why('new')).toMatch(/making room for only 1 of the 4 waiting instances/);
+  expect(world.why('new')).toMatch(/freeing capacity for only 1 of the 4 waiting instances/);
   await world.pass(40);
   expect(world.runningTasks('new')).toHaveLength(1);
 });
@@ -76,7 +76,7 @@ test.each([1, 3])(
       spec: { maxRunSeconds: 220 },
     });
     const large = world.run(BatchJob, 'a-x/large', 1, { cpus: 2 });
-    await world.untilEvent(() => large.gated[0], /room is being gathered/, 90);
+    await world.untilEvent(() => large.gated[0], /capacity is being reserved/, 90);
     await world.launch(BatchJob, 'a-y/sibling', count);
     await world.pass(30);
     expect(world.runningTasks('old')).toHaveLength(9 - count);

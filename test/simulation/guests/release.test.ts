@@ -207,7 +207,7 @@ describe('faults', () => {
   test('a Pod that is too big for any node says so, delays no other, and runs on a larger node', async () => {
     const world = await GuestWorld.start({ nodes: [2] });
     const big = world.run(Buildbot, 'web/big', 1, { cpus: 64 });
-    await world.untilEvent(() => big.gated[0], /no agent has 64 cpus even when empty/);
+    await world.untilEvent(() => big.gated[0], /no node has 64 cpus even when empty/);
     const small = await world.launch(Buildbot, 'web/small', 2);
     expect(world.events(small.pods[0])).not.toMatch(/64 cpus/);
     world.apply({ kind: 'node', name: 'node-2', cpus: 64 });

@@ -4,7 +4,7 @@ import { GuestWorld } from './guestWorld.ts';
 
 const { spec: podSpec } = buildPodTemplate({ name: 'shop', cpus: 1 });
 const FILLED =
-  '1 agent is filled by Pods that Mezzo does not manage (nearest: node-1, which lacks 1 cpus)';
+  '1 node is filled by Pods that Mezzo does not manage (nearest: node-1, which lacks 1 cpus)';
 
 /** The only node of zone a is full. Zone b has 17 pairs of nodes, each pair with its own taint. */
 async function pendingOf(spec: object) {
@@ -32,12 +32,12 @@ test.each([
   },
 ])('the report ignores the taints of agents that $sentence', async ({ sentence, spec }) => {
   expect((await pendingOf(spec))?.summary).toContain(
-    `none of 35 agents fits; 34 agents ${sentence}; ${FILLED}`,
+    `none of 35 nodes fits; 34 nodes ${sentence}; ${FILLED}`,
   );
 });
 
 test('a shortened report keeps the agent that is closest to fitting, and counts the rest', async () => {
   const pending = await pendingOf({});
-  expect(pending?.summary).toContain(`${FILLED}; 28 agents have other obstacles`);
+  expect(pending?.summary).toContain(`${FILLED}; 28 nodes have other obstacles`);
   expect(pending?.heldBack?.at(-1)).toMatchObject({ nearestAgent: 'node-1' });
 });

@@ -73,7 +73,7 @@ test('a rollout replaces all Pods that reclaim has left within a budget', async 
   expect(web.running).toHaveLength(4);
 });
 
-test.each(['held room', 'new Pod'])(
+test.each(['held capacity', 'new Pod'])(
   'a rollout goes on after reclaim has taken its %s',
   async (what) => {
     const world = await GuestWorld.start({ nodes: [5], config, roles: { web: {}, batch: {} } });

@@ -46,7 +46,7 @@ function watchFewest({ api }: GuestWorld, owners: readonly (Deployment | BatchJo
 
 describe('a rollout keeps no borrowed room', () => {
   test.each([
-    { when: 'its extra Pod has no room', cpus: 4, plan: {}, maxUnavailable: 0, share: 3 },
+    { when: 'its extra Pod has no capacity', cpus: 4, plan: {}, maxUnavailable: 0, share: 3 },
     { when: 'its extra Pod runs', cpus: 5, plan: BROKEN, maxUnavailable: 0, share: 3 },
     { when: 'no new Pod fits', cpus: 4, plan: { cpus: 4.5 }, maxUnavailable: 1, share: 3 },
   ])('while $when', async ({ cpus, plan, maxUnavailable, share }) => {

@@ -154,7 +154,7 @@ test('a Pod that is about to evict a lower priority is not told that this makes 
   world.network.webhook = { calls: /^evict/, delayMs: 1_900, fails: false };
   const urgent = world.run(BatchJob, 'shop/urgent', 1, { priority: 5 });
   await world.until(() => urgent.running.length === 1, 20);
-  expect([...said].join()).not.toContain('makes no room');
+  expect([...said].join()).not.toContain('frees too little capacity');
 });
 
 describe('if no Pod ever ends', () => {

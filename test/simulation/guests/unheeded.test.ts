@@ -151,7 +151,7 @@ describe('the number of events is bounded', () => {
 });
 
 describe('a revocable Pod that waits', () => {
-  const NO_AGENT = 'no node lends idle CPU: on node-1, no node agent has reported .*agent.enabled';
+  const NO_AGENT = 'no node offers idle CPU: on node-1, no node agent has reported .*agent.enabled';
 
   test('is told first that no node agent runs, if its request has not moved', async () => {
     const world = await start();
@@ -165,8 +165,11 @@ describe('a revocable Pod that waits', () => {
     const summary = () => world.podSets('batch')[0]?.pending?.summary ?? '';
     await world.untilEvent(() => scan.gated[0], RegExp(`Pending: ${NO_AGENT}`));
     await world.lend('node-1', 500);
-    await world.until(() => summary().startsWith('the only agent does not fit'), 30);
+    await world.until(() => summary().startsWith('the only node does not fit'), 30);
     world.edit(AGENTS, 'node-1', { overcommit: { enabled: false } });
-    await world.until(() => summary().startsWith('lending is turned off on every agent'), 30);
+    await world.until(
+      () => summary().startsWith('oversubscription is turned off on every node'),
+      30,
+    );
   });
 });

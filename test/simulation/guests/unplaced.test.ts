@@ -351,7 +351,7 @@ test('a Job that waits for quota is told which Pod without a node has most of it
   await world.pass(20);
   expect(world.podSets('batch').map(({ pending }) => pending?.summary)).toContainEqual(
     expect.stringMatching(
-      /the largest part is for PodSet job-huge-\w+, which has a released Pod without a node/,
+      /the largest part is for PodSet job-huge-\w+, which has an admitted Pod without a node/,
     ),
   );
 });

@@ -115,7 +115,7 @@ test.each<{ name: string; manifest: Manifest; queue?: string; text: RegExp }>([
   {
     name: 'workers need their launcher',
     manifest: mpiJob(sized(2), { replicas: 2, template: sized(3) }),
-    text: /0 of 3 .*room for 2/s,
+    text: /0 of 3 .*capacity for 2/s,
   },
   {
     name: 'elastic workers may wait',
@@ -133,7 +133,7 @@ test.each<{ name: string; manifest: Manifest; queue?: string; text: RegExp }>([
   {
     name: 'groups start whole',
     manifest: leaderWorkerSet(3, template, { replicas: 3 }),
-    text: /6 of 9 .*room for 2/s,
+    text: /6 of 9 .*capacity for 2/s,
   },
   {
     name: 'a malformed spec is reported',

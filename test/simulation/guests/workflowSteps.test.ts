@@ -108,7 +108,7 @@ describe("Tekton's affinity assistant", () => {
   const near = { app: 'first', per: 'host' } as const;
 
   test.each<[string, GuestPlan]>([
-    ['leaves room for the tasks that must join it', { labels }],
+    ['leaves capacity for the tasks that must join it', { labels }],
     ['is placed like the first of Pods that must share a node', { near }],
   ])('%s', async (_name, plan) => {
     const world = await GuestWorld.start({ nodes: [4, 4] });

@@ -11,9 +11,9 @@ test('a heavy past user gets less, is told why, and is equal again later', async
   ]);
   expect(await play(25, job('b'))).toBe('2:6');
   expect(JSON.stringify([...stage.api.all(SERVICE_JOBS)])).toMatch(
-    /past use multiplies the weight of role a by 0\.[23]\d \([89]\d% used, 50% due\)/,
+    /usage history multiplies the weight of role a by 0\.[23]\d \([89]\d% used, 50% due\)/,
   );
   expect(await play(480)).toBe('4:4');
-  expect(JSON.stringify([...stage.api.all(SERVICE_JOBS)])).not.toContain('past use');
+  expect(JSON.stringify([...stage.api.all(SERVICE_JOBS)])).not.toContain('usage history');
   expect(events()).not.toContain('PastUse');
 });

@@ -24,7 +24,7 @@ test('a task waits for each pool without nodes in turn, and says for which and u
   const after = (seconds: number) =>
     isoTime(parseTime(world.serviceStatus('shop').pending?.since ?? '') + 1000 * seconds);
   expect(world.why('shop')).toBe(
-    `the only agent does not fit; 1 agent is in a later pool, which the task may not use yet; it waits for pool own until ${after(20)} (fallbackSeconds) before it may use a later pool`,
+    `the only node does not fit; 1 node is in a later pool, which the task may not use yet; it waits for pool own until ${after(20)} (fallbackSeconds) before it may use a later pool`,
   );
   await world.pass(13);
   expect(world.why('shop')).toContain(`pool spot until ${after(40)}`);
@@ -65,7 +65,7 @@ test.each<[string, Partial<JobPlan>]>([
   world.service('shop', 'a', 2, plan);
   await expectAfter(world, 28, {});
   expect(world.kindsOf('crunch')).toEqual({ dear: 4 });
-  expect(world.why('shop')).not.toContain('no agent could run');
+  expect(world.why('shop')).not.toContain('no node could run');
   await expectAfter(world, 12, { dear: 2 });
 });
 

@@ -44,7 +44,7 @@ describe('limits', () => {
       /^role a\/x is at its limit in pool fast: .*; role a is at its limit in pool fast: /,
     );
     const { summary, heldBack } = world.pendingOf('y') ?? {};
-    expect(summary).toMatch(/^none of 2 agents fits; .*role a is at its limit in pool fast/);
+    expect(summary).toMatch(/^none of 2 nodes fits; .*role a is at its limit in pool fast/);
     expect(heldBack?.map(({ check }) => check)).toEqual(['Insufficient:cpus', 'PoolLimit:fast']);
   });
 
@@ -116,7 +116,7 @@ test('the report names the listed pools that do not exist or have no nodes', asy
   world.labelNode('arm-1', { kind: 'arm' });
   await run(world, 'train', 'a', 1, onlyIn('fsat', 'spot', 'other/amr'));
   expect(world.pendingOf('train')?.summary?.split('; ').slice(1, 5)).toEqual([
-    '3 agents are outside the pools that the job lists (fsat, spot, other/amr)',
+    '3 nodes are outside the pools that the job lists (fsat, spot, other/amr)',
     'pool fsat does not exist: create the Pool fsat, or correct the name (nearest: fast, spot, slow)',
     'pool spot has no nodes',
     'pool other/amr has no nodes (the nearest name is other/arm)',

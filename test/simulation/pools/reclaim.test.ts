@@ -322,7 +322,7 @@ describe('the pending summary', () => {
 
   test('suggests no Pool for single nodes', async () => {
     const world = await starving({ 'kubernetes.io/hostname': 'dear-1' });
-    expect(world.why('b')).toMatch(/^(?!.*Pool).*agent/);
+    expect(world.why('b')).toMatch(/^(?!.*Pool).*nodes/);
   });
 
   test('names the pool in which a role borrows', async () => {
@@ -349,7 +349,7 @@ describe('the pending summary', () => {
     await world.add('a', 6, { tier: 'production' });
     await world.add('b-one', 1);
     await world.add('b', 3, { spec: { gang: { minCount: 3 } } });
-    expect(world.why('b')).toMatch(/nearest: dear-.*1 agent is in a pool that is too small for/);
+    expect(world.why('b')).toMatch(/nearest: dear-.*1 node is in a pool that is too small for/);
     expect(world.why('b-one')).toContain('nearest: cheap-1');
   });
 

@@ -139,7 +139,7 @@ describe('a node that rejects Pods', () => {
     await pause(1);
     await trial.play([job('a', 1, { gpus: 4, ...PRODUCTION })], 90);
     expect([trial.victims.size, trial.started('a')]).toEqual([0, 0]);
-    expect(trial.why('a')).toContain('1 agent has rejected several Pods with such devices');
+    expect(trial.why('a')).toContain('1 node has rejected several Pods with such devices');
   });
 
   test('adds only its used GPUs to the shares', async () => {

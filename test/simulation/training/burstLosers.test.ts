@@ -77,7 +77,7 @@ test.each([
     await trial.play([], 60);
     expect(burst()).toBeUndefined();
     expect(why('wide')).toContain(
-      'a burst has ended because role c, which was not ahead, took its room',
+      'a burst has ended because role c, which was not ahead, took its capacity',
     );
   },
 );
@@ -111,7 +111,7 @@ test('a newcomer that takes gathered room ends the burst, so the rest does not s
   await trial.play([]);
   expect([burst(), gpusOf(trial, 'small')]).toEqual([undefined, 20]);
   expect(why('wide')).toMatch(
-    /role c, which was not ahead, took its room; it gets no burst before/,
+    /role c, which was not ahead, took its capacity; it gets no burst before/,
   );
 });
 

@@ -189,7 +189,7 @@ test('a gang waits only once for tasks that do not end', async () => {
   await trial.play([wideGang('wide', 3, LONG)], HOUR);
   expect(statusOf(trial, 'wide').burst?.phase).toBe('Gathering');
   await trial.play([], HOUR / 2);
-  expect(why('wide')).toContain('role b has just gathered room for one');
+  expect(why('wide')).toContain('role b has just reserved capacity for one');
   expect((await averageGpus(trial, 4 * HOUR)).small).toBeGreaterThan(15.5);
   expect(why('wide')).toContain('only if the tasks in the way are expected to end');
 });

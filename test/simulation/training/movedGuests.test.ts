@@ -143,7 +143,7 @@ test('a Deployment on two nodes is not moved onto one', async () => {
   world.service('big', 'batch', 1, { cpus: 4 });
   await world.pass(25);
   expect(recordsOf(world)).toEqual([]);
-  expect(world.why('big')).toContain('on a single agent');
+  expect(world.why('big')).toContain('on a single node');
 });
 
 test.each([

@@ -47,7 +47,7 @@ test.each(['production', 'preemptible'] as const)(
     submit();
     await untilExtra();
     await world.pass(6);
-    expect(world.why('big')).toContain('1 task is being moved to make room on node-1');
+    expect(world.why('big')).toContain('1 task is being moved to free capacity on node-1');
     expect(JSON.stringify(world.serviceStatus('web').conditions)).toContain('1 extra for a move');
     await untilRuns(world, 'big');
     await world.pass(5);
@@ -92,20 +92,20 @@ test.each<{
   why: RegExp;
 }>([
   { name: 'moves are off', move: false, why: /^(?!.*moving)/ },
-  { name: 'the service would be left on one node', nodes: [4, 4], why: /on a single agent/ },
+  { name: 'the service would be left on one node', nodes: [4, 4], why: /on a single node/ },
   {
     name: 'two moves together would leave it on one node',
     big: { instances: 2, spec: { gang: { minCount: 2 } } },
-    why: /on a single agent/,
+    why: /on a single node/,
   },
-  { name: 'no other node has room', web: { cpus: 3 }, why: /no other agent/ },
-  { name: 'the instances need the same port', web: { hostPort: 80 }, why: /no other agent/ },
+  { name: 'no other node has capacity', web: { cpus: 3 }, why: /no other node/ },
+  { name: 'the instances need the same port', web: { hostPort: 80 }, why: /no other node/ },
   {
     name: 'the extra instance has no quota',
     change: limit('web'),
-    why: /web-\S+ has room only beyond the cpus limit of role web/,
+    why: /web-\S+ has capacity only beyond the cpus limit of role web/,
   },
-  { name: 'the other nodes are in other pools', change: split, why: /no other agent/ },
+  { name: 'the other nodes are in other pools', change: split, why: /no other node/ },
   { name: 'the waiting job has no quota', change: limit('batch'), why: /^(?!.*moving)/ },
   { name: 'a budget forbids it', change: protect, why: /blocked by PodDisruptionBudget \w+\/web/ },
   {
@@ -124,7 +124,7 @@ test.each<{
     why: /may not move/,
   },
   {
-    name: 'only a part of a gang would get room',
+    name: 'only a part of a gang would get capacity',
     big: { instances: 3, spec: { gang: { minCount: 3 } } },
     why: /the gang waits/,
   },

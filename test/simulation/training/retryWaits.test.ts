@@ -72,7 +72,7 @@ describe('a retry on a full cluster', () => {
     const { summary = '', heldBack } = statusOf()?.pending ?? {};
     const until = /until (\S+) at the latest/.exec(summary)?.[1] ?? '';
     expect(summary).toMatch(
-      /1 agent is avoided, because a task of the job failed there; .*the retry waits for a node without repeated failures of this or other jobs, until \S+ at the latest, and evicts nothing meanwhile; to start sooner, free capacity on another node, or create the job again$/,
+      /1 node is avoided, because a task of the job failed there; .*the retry waits for a node without repeated failures of this or other jobs, until \S+ at the latest, and evicts nothing meanwhile; to start sooner, free capacity on another node, or create the job again$/,
     );
     expect(heldBack).toContainEqual({ check: 'TaskFailed', agents: 1 });
     expect(showsPassedRoom({ object: { status: statusOf() } })).toBe(true);
@@ -252,7 +252,7 @@ describe('a Job with two retries that fails on every node', () => {
 
   test.each([
     ['an idle cluster', 0, 3],
-    ['a cluster whose other nodes never have room', 60, 1],
+    ['a cluster whose other nodes never have capacity', 60, 1],
   ])('ends on %s after %i minutes', async (_where, minutes, free) => {
     const { batch } = await start(3, free);
     await trial.play([REPAIR]);

@@ -84,7 +84,7 @@ test('guests stay within their topology key, whatever kube-scheduler prefers', a
 });
 
 test.each([
-  ['row', /TopologyKeyNotFound: mezzo.dev\/topology-key: no agent has/],
+  ['row', /TopologyKeyNotFound: mezzo.dev\/topology-key: no node has/],
   ['a b', /InvalidSetting: mezzo.dev\/topology-key is `a b`/],
 ])('guests report the topology key %s', async (key, why) => {
   const world = await start({ a1: 2 });

@@ -92,7 +92,7 @@ const CLAIMS: readonly Claim[] = [
   },
   {
     name: 'even when empty',
-    pattern: /no agent has (\S+) (\S+) even when empty/,
+    pattern: /no node has (\S+) (\S+) even when empty/,
     isTrue: ({ agents }, _job, amount = '', name = '') =>
       agents.every(
         ({ allocatable }) =>
@@ -101,12 +101,12 @@ const CLAIMS: readonly Claim[] = [
   },
   {
     name: 'all of them even when empty',
-    pattern: /no agent has all of .* even when empty/,
+    pattern: /no node has all of .* even when empty/,
     isTrue: ({ agents }, job) => agents.every((agent) => isTooSmall(job, agent)),
   },
   {
     name: 'too small',
-    pattern: /(\d+) agents? (?:is|are) too small/,
+    pattern: /(\d+) nodes? (?:is|are) too small/,
     isTrue: ({ agents }, job, count) =>
       agents.filter((agent) => isTooSmall(job, agent)).length === Number(count),
   },
@@ -132,7 +132,7 @@ const CLAIMS: readonly Claim[] = [
   GUARANTEED,
   {
     name: 'room is being gathered',
-    pattern: /room is being gathered on ([\w-]+)/,
+    pattern: /capacity is being reserved on ([\w-]+)/,
     isTrue: (_cluster, job, agent = '') => gathersOn(job).includes(agent),
   },
 ];
@@ -151,7 +151,7 @@ const CLAIMS_ABOUT_PREEMPTION: readonly Claim[] = [
   },
   {
     name: 'other tasks could make room',
-    pattern: /other tasks could make room/,
+    pattern: /other tasks could free capacity/,
     isTrue: (cluster, job) =>
       !job.mayPreempt && waysToMakeRoom(cluster, { ...job, mayPreempt: true }).next().done !== true,
   },

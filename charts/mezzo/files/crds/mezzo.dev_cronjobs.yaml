@@ -1856,8 +1856,8 @@ spec:
                               x-kubernetes-validations:
                                 - rule: '!has(self.nodeName) || self.nodeName == '''''
                                   message: >-
-                                    Mezzo chooses the agent; leave it out, and use constraints of the job,
-                                    such as {attribute: hostname, operator: In, values: [a]}
+                                    Mezzo chooses the node; leave it out, and use constraints of the job, such
+                                    as {attribute: hostname, operator: In, values: [a]}
                                   fieldPath: .nodeName
                                 - rule: >-
                                     !has(self.schedulerName) || self.schedulerName in ['',
@@ -2240,7 +2240,7 @@ spec:
                         - rule: >-
                             !has(self.template) || !has(self.template.borrowsMemory) ||
                             !self.template.borrowsMemory || (has(self.tier) && self.tier == 'revocable')
-                          message: may be true only when tier is revocable; other tiers cannot borrow memory
+                          message: may be true only when tier is revocable; other tiers cannot use idle memory
                           fieldPath: .template.borrowsMemory
                         - rule: '!has(self.gang) || self.instances == 0 || self.gang.minCount <= self.instances'
                           message: >-
@@ -2249,12 +2249,12 @@ spec:
                           fieldPath: .gang.minCount
                         - rule: '!has(self.gang) || !has(self.tier) || self.tier != ''revocable'''
                           message: >-
-                            cannot be combined with tier revocable, as agents revoke tasks one by one; use
-                            tier preemptible
+                            cannot be combined with tier revocable, as nodes revoke tasks one by one; use tier
+                            preemptible
                           fieldPath: .gang
                         - rule: '!has(self.gang) || !has(self.perAgent) || !self.perAgent'
                           message: >-
-                            cannot be combined with perAgent, whose instances come and go with the agents;
+                            cannot be combined with perAgent, whose instances come and go with the nodes;
                             remove one of them
                           fieldPath: .gang
                         - rule: >-
@@ -2266,7 +2266,7 @@ spec:
                           fieldPath: .gang.minCount
                         - rule: '!has(self.perAgent) || !self.perAgent || self.instances == 1'
                           message: >-
-                            cannot be combined with perAgent, which runs one instance on each matching agent;
+                            cannot be combined with perAgent, which runs one instance on each matching node;
                             remove instances, or set parallelism to limit how many run at the same time
                           fieldPath: .instances
                         - rule: >-

@@ -699,7 +699,7 @@ spec:
                             x-kubernetes-validations:
                               - rule: '!has(self.nodeName) || self.nodeName == '''''
                                 message: >-
-                                  Mezzo chooses the agent; leave it out, and use constraints of the job, such
+                                  Mezzo chooses the node; leave it out, and use constraints of the job, such
                                   as {attribute: hostname, operator: In, values: [a]}
                                 fieldPath: .nodeName
                               - rule: '!has(self.schedulerName) || self.schedulerName in ['''', ''default-scheduler'']'
@@ -1534,7 +1534,7 @@ spec:
                     finishesTasks:
                       description: >-
                         True if a task of the framework has finished by itself. Mezzo then expects its other
-                        tasks to end too, when it gathers capacity for a large Pod.
+                        tasks to end too, when it reserves capacity for a large Pod.
                       type: boolean
                     backOffs:
                       description: Roles in which the framework did not use the capacity that was freed for it.

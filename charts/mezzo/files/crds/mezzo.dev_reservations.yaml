@@ -38,7 +38,7 @@ spec:
           jsonPath: .spec.resources.mem
         - name: Agents
           type: integer
-          description: Requested agents.
+          description: Requested nodes.
           jsonPath: .status.wanted
         - name: Bound
           type: integer
@@ -46,11 +46,11 @@ spec:
           jsonPath: .status.boundCount
         - name: Allocated CPU
           type: string
-          description: CPUs allocated to tasks from the reservation, on all agents.
+          description: CPUs allocated to tasks from the reservation, on all nodes.
           jsonPath: .status.allocated.cpus
         - name: Allocated Mem
           type: string
-          description: Memory allocated to tasks from the reservation, on all agents.
+          description: Memory allocated to tasks from the reservation, on all nodes.
           jsonPath: .status.allocated.mem
         - name: Agent
           type: string

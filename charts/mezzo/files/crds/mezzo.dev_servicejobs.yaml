@@ -1507,7 +1507,7 @@ spec:
                       x-kubernetes-validations:
                         - rule: '!has(self.nodeName) || self.nodeName == '''''
                           message: >-
-                            Mezzo chooses the agent; leave it out, and use constraints of the job, such as
+                            Mezzo chooses the node; leave it out, and use constraints of the job, such as
                             {attribute: hostname, operator: In, values: [a]}
                           fieldPath: .nodeName
                         - rule: '!has(self.schedulerName) || self.schedulerName in ['''', ''default-scheduler'']'
@@ -2278,7 +2278,7 @@ spec:
                 - rule: >-
                     !has(self.template) || !has(self.template.borrowsMemory) || !self.template.borrowsMemory
                     || (has(self.tier) && self.tier == 'revocable')
-                  message: may be true only when tier is revocable; other tiers cannot borrow memory
+                  message: may be true only when tier is revocable; other tiers cannot use idle memory
                   fieldPath: .template.borrowsMemory
                 - rule: '!has(self.gang) || self.instances == 0 || self.gang.minCount <= self.instances'
                   message: >-
@@ -2287,12 +2287,12 @@ spec:
                   fieldPath: .gang.minCount
                 - rule: '!has(self.gang) || !has(self.tier) || self.tier != ''revocable'''
                   message: >-
-                    cannot be combined with tier revocable, as agents revoke tasks one by one; use tier
+                    cannot be combined with tier revocable, as nodes revoke tasks one by one; use tier
                     preemptible
                   fieldPath: .gang
                 - rule: '!has(self.gang) || !has(self.perAgent) || !self.perAgent'
                   message: >-
-                    cannot be combined with perAgent, whose instances come and go with the agents; remove one
+                    cannot be combined with perAgent, whose instances come and go with the nodes; remove one
                     of them
                   fieldPath: .gang
                 - rule: '!has(self.gang) || !has(self.volumeClaimTemplates) || size(self.volumeClaimTemplates) == 0'

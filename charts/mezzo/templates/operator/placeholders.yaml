@@ -10,7 +10,7 @@ metadata:
     {{- $labels | nindent 4 }}
 value: {{ .priority }}
 preemptionPolicy: Never
-description: Pods of Mezzo that ask a node autoscaler for room, and never run.
+description: Pods of Mezzo that ask a node autoscaler for capacity, and never run.
 {{- if $.Values.rbac.create }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

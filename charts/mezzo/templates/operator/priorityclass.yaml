@@ -8,5 +8,5 @@ metadata:
     {{- include "mezzo.labels" (dict "root" . "component" "operator") | nindent 4 }}
 value: -1000
 preemptionPolicy: Never
-description: Tasks of Mezzo that run on lent capacity.
+description: Tasks of Mezzo that run on idle capacity.
 {{- end }}

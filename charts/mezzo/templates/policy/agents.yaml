@@ -24,10 +24,10 @@ spec:
   validations:
     - expression: variables.node != ''
       reason: Forbidden
-      message: the agent's token names no node; agents must use the token the kubelet gives their Pod
+      message: the node agent's token names no node; node agents must use the token the kubelet gives their Pod
     - expression: variables.node == '' || request.name == variables.node
       reason: Forbidden
-      messageExpression: "'the agent on node ' + variables.node + ' may not write Agent ' + request.name"
+      messageExpression: "'the node agent on node ' + variables.node + ' may not write Agent ' + request.name"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -124,7 +124,7 @@ spec:
       reason: Forbidden
       messageExpression: >-
         'the resize would pass a limit of role ' + params.spec.role + ': Quota ' + params.metadata.name + ' has only ' +
-        variables.lacks.join(', ') + ' left that is neither used nor promised; request less, or raise the Quota'
+        variables.lacks.join(', ') + ' left that is neither used nor reserved; request less, or raise the Quota'
 {{- $params := dict "resize" dict "over-limit" (dict "matchLabels" (dict "mezzo.dev/refuses" "controller")) }}
 {{- range $name, $selector := $params }}
 ---

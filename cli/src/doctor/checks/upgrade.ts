@@ -47,7 +47,7 @@ export const UPGRADE_CHECKS: readonly Check[] = [
     problem:
       "After the upgrade from 0.6.0, the new Pods of these DaemonSets and `system-*` workloads get the gate, and must fit in their role's limits. Running Pods stay.",
     remedy:
-      'Raise a limit that has no room. Move a workload that must start while Mezzo is down to a namespace that is not managed.',
+      'Raise a limit that is too low. Move a workload that must start while Mezzo is down to a namespace that is not managed.',
     needs: ['namespaces', 'roles', 'quotas', 'templates'],
     find: (facts) => (isBeforeUpgrade(facts) ? decideNewlyGated(facts) : []),
   }),
@@ -69,7 +69,7 @@ export const UPGRADE_CHECKS: readonly Check[] = [
     problem:
       'Protected Pods fill the fair shares of these roles. After the upgrade from 0.6.0, their rollouts and drained Pods evict nothing of other roles, and wait until a Pod ends.',
     remedy:
-      'If no Pod on your cluster ends by itself, give each role a guarantee with room for one more Pod, or set `maxUnavailable: 1`.',
+      'If no Pod on your cluster ends by itself, give each role a guarantee that covers one more Pod, or set `maxUnavailable: 1`.',
     needs: ['roles', 'pods', 'work'],
     find: (facts) => (isBeforeUpgrade(facts) ? decideFilledShares(facts) : []),
   }),

@@ -214,7 +214,7 @@ function constraintsOf(constraints: Fields, findings: Findings): readonly object
     const attribute = name === 'host' ? 'hostname' : name;
     if (name === 'dedicated') {
       findings.note(
-        `dedicated ${text}: give the agents an attribute and name it in spec.constraints`,
+        `dedicated ${text}: give the nodes an attribute and name it in spec.constraints`,
       );
       return [];
     }

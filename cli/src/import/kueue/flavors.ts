@@ -148,7 +148,7 @@ function decidePool(
   if (rival !== undefined || pools.length >= MAX_POOLS - 1) {
     const why = rival
       ? `it shares nodes with Pool ${rival.pool}, and a node is in one pool only`
-      : `a Quota has no room for more than ${pools.length} Pools`;
+      : `a Quota cannot list more than ${pools.length} Pools`;
     source.note(
       `${why}; to keep Pods on its nodes, give them the nodeSelector ${JSON.stringify(labels)}`,
     );

@@ -42,7 +42,7 @@ const KNOWN: UnsupportedFields = {
     ),
     ...forAll(
       'whenCanBorrow whenCanPreempt preference',
-      'Mezzo takes the first pool with room, borrows there, and preempts only if no pool has room; lower a limit to move on earlier',
+      'Mezzo takes the first pool with free capacity, borrows there, and preempts only if no pool has free capacity; lower a limit to move on earlier',
     ),
     ...forAll(
       'policy maxPriorityThreshold',

@@ -109,7 +109,7 @@ function noteDifferences(member: Member, parts: Parts): void {
     quotas.some((quota) => quota.lendingLimit < amountsOf(member, quota).shared)
   )
     source.note(
-      'lendingLimit: it lowers the limit of each other queue, but several borrowers together can pass it; a Reservation keeps room that is never lent',
+      'lendingLimit: it lowers the limit of each other queue, but several borrowers together can pass it; a Reservation keeps capacity that is never lent',
     );
   if (
     !parent &&

@@ -31,7 +31,7 @@ test('omits sentences that repeat information from the agent table', () => {
     {
       instances: 1,
       summary:
-        'none of 5000 agents fits; 4812 agents have too little gpus free (nearest: gpu-114, which lacks 2 gpus); preemption is off for role ml',
+        'none of 5000 nodes fits; 4812 nodes have too little gpus free (nearest: gpu-114, which lacks 2 gpus); preemption is off for role ml',
       heldBack: [
         {
           check: 'Insufficient:gpus',
@@ -43,7 +43,7 @@ test('omits sentences that repeat information from the agent table', () => {
     },
     5000,
   );
-  expect(why.title).toBe('1 instance waits: none of 5,000 agents fits');
+  expect(why.title).toBe('1 instance waits: none of 5,000 nodes fits');
   expect(why.text).toBe('Preemption is off for role ml');
   expect(why.rows).toEqual([
     { text: 'Too little gpus free', agents: 5000, nearest: 'gpu-114', lacks: '2 gpus, 0.5 cpus' },

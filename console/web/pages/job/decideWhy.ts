@@ -47,7 +47,7 @@ export interface Why {
 }
 
 /** Matches sentences about agents. The table already shows that information. */
-const AGENT_SENTENCE = /^\d+ agents? /;
+const AGENT_SENTENCE = /^\d+ nodes? /;
 
 /**
  * Adds thousands separators to standalone integers, but not to digits in times, names or fractions.

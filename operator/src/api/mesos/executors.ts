@@ -88,7 +88,11 @@ async function readFromAgent<Body extends { readonly node: string }>(
     return undefined;
   }
   if (maySpeakFor(body.data.node)) return { hub, body: body.data };
-  sendError(response, 403, `The token does not belong to the agent on node '${body.data.node}'`);
+  sendError(
+    response,
+    403,
+    `The token does not belong to the node agent on node '${body.data.node}'`,
+  );
   return undefined;
 }
 
@@ -119,10 +123,10 @@ function openLink(
   };
   let cancelPing = clock.setTimer(RELAY_PING_MS, ping);
   const close = hub.openExecutorLink(hello, sink);
-  log.info('agent serves executors', { node: hello.node, endpoint: hello.endpoint });
+  log.info('node agent serves executors', { node: hello.node, endpoint: hello.endpoint });
   response.once('close', () => {
     cancelPing();
     close();
-    log.info('agent no longer serves executors', { node: hello.node });
+    log.info('node agent no longer serves executors', { node: hello.node });
   });
 }

@@ -42,7 +42,7 @@ export function reportEndpoint(context: RouteContext): Endpoint {
       const report = await readReport(compiled, request, response);
       if (report === undefined) return;
       if (!mayReport(report.node)) {
-        const message = `The token does not belong to the agent on node '${report.node}'`;
+        const message = `The token does not belong to the node agent on node '${report.node}'`;
         sendError(response, 403, message);
         return;
       }

@@ -19,7 +19,7 @@ describe(`GET ${PATH}`, () => {
     expect(response.status).toBe(200);
     expect(await response.json()).toMatchObject({
       connected: true,
-      roles: [{ role: 'eng', why: 'nothing is free on 1 agent' }],
+      roles: [{ role: 'eng', why: 'nothing is free on 1 node' }],
     });
     expect(await (await ask('?framework=gone')).json()).toEqual({ connected: false, roles: [] });
   });

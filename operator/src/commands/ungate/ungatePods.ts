@@ -76,7 +76,7 @@ export async function ungatePods(
 /** A stand-in without a nomination keeps no room. The next leader deletes it. */
 async function freeRoomOf({ api, log }: CommandTools, standIn: Pod): Promise<void> {
   await clearNomination(api, standIn).catch((error: unknown) =>
-    log.warn('a stand-in still keeps room', { pod: podName(standIn), error }),
+    log.warn('a blocking Pod still keeps capacity', { pod: podName(standIn), error }),
   );
 }
 

@@ -40,7 +40,7 @@ test.each([
   { when: 'the minimum has waited 2 s for a gated Pod', pods: [A, B, GATED], bound: 'a b' },
   { when: 'a bound Pod completes the minimum', pods: [A, MEMBER, GATED], bound: 'a' },
   { when: 'a release is younger', pods: [A, released('b', 1001), GATED], bound: '' },
-  { when: 'a Pod has lost its room', pods: [A, released('lost'), GATED], bound: '' },
+  { when: 'a Pod has lost its capacity', pods: [A, released('lost'), GATED], bound: '' },
   { when: 'no Pod has a gate', pods: [A, B], bound: '' },
   { when: 'a Pod has a foreign gate', pods: [A, B, GATED, guestPod('f', 'gated', { spec: { schedulingGates: [{ name: 'other' }] } })], bound: '' },
   { when: 'only kube-scheduler knows the rules', pods: [released('a', 0, { ...GROUP, mayBind: false }), B, GATED], bound: '' },

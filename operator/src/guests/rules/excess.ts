@@ -123,6 +123,6 @@ function describeShortage(
   const where = `${isInOnePool ? ' in one pool' : ''}${topologyKey ? ` within one value of \`${topologyKey}\`` : ''}`;
   return {
     reason: 'GangTooLarge',
-    message: `${field}: ${minCount} Pods need ${name} ${formatQuantity(name, needed)} together, but the agents that match them have at most ${formatQuantity(name, total)}${where}; lower that number or the requests, or add nodes`,
+    message: `${field}: ${minCount} Pods need ${name} ${formatQuantity(name, needed)} together, but the nodes that match them have at most ${formatQuantity(name, total)}${where}; lower that number or the requests, or add nodes`,
   };
 }

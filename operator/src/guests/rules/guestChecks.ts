@@ -72,7 +72,7 @@ const GUEST_CHECKS: readonly ((input: CheckInput) => Fault | undefined)[] = [
   cannotBorrow,
   ({ settings, tier }) =>
     settings.gang !== undefined && tier === 'revocable'
-      ? invalid('a gang cannot have tier revocable, as agents revoke Pods one by one')
+      ? invalid('a gang cannot have tier revocable, as nodes revoke Pods one by one')
       : undefined,
   ({ pod, settings: { gang, gangName } }) =>
     gang !== undefined && gangName === undefined && controllerOf(pod) === undefined
@@ -113,7 +113,7 @@ function tooManyResources({ pod }: CheckInput): Fault | undefined {
 function tierNotAllowed({ pod, role, tier, settings }: CheckInput): Fault | undefined {
   const isMoved = requestsLentCpu(pod.spec);
   const fault = tierFault(role, tier, settings.tier || isMoved ? 'tier' : "the Pod's default tier");
-  const again = isMoved ? ', and create the Pod again without a request for lent CPU' : '';
+  const again = isMoved ? ', and create the Pod again without a request for idle CPU' : '';
   const message = `${fault?.message}; name one of them in the label ${GUEST_SETTING.tier}${again}`;
   return fault && { ...fault, message };
 }

@@ -78,7 +78,7 @@ const CRITICAL = { spec: { priorityClassName: 'system-cluster-critical' } };
 
 // biome-ignore format: a table
 test.each<{ when: string; nodes: Node[]; shape?: GuestShape; rival?: string; ground?: string }>([
-  { when: 'a node has room', nodes: [{}] },
+  { when: 'a node has capacity', nodes: [{}] },
   { when: 'all nodes are full', nodes: [{ pods: TWO }] },
   { when: 'it is critical', nodes: [{}], shape: CRITICAL, ground: 'critical' },
   { when: 'it is too large', nodes: [{}], shape: { cpus: 3 }, ground: 'noNode' },
@@ -93,12 +93,12 @@ test.each<{ when: string; nodes: Node[]; shape?: GuestShape; rival?: string; gro
   { when: 'it tolerates the only node, which is not ready', nodes: [{ state: 'closed' }, { state: 'unready' }], rival: 'web', ground: 'notReady n1' },
   { when: 'another role waits for that node', nodes: [{ state: 'unready' }], rival: 'other' },
   { when: 'it could wait for a ready node', nodes: [{ state: 'unready' }, { pods: TWO }] },
-  { when: 'lower Pods can make room', nodes: [{ pods: TWO }, { pods: [ONE], lower: [ONE] }], ground: 'lowerPods n1' },
+  { when: 'lower Pods can free capacity', nodes: [{ pods: TWO }, { pods: [ONE], lower: [ONE] }], ground: 'lowerPods n1' },
   { when: 'they are too small', nodes: [{ pods: [ONE], lower: [ONE] }], shape: { cpus: 2 } },
-  { when: 'another node has free room', nodes: [{}, { lower: TWO }] },
+  { when: 'another node has free capacity', nodes: [{}, { lower: TWO }] },
   { when: 'their node is closed', nodes: [{ lower: TWO, state: 'closed' }] },
-  { when: 'kube-scheduler might take held room', nodes: [{ lower: TWO }, { lower: TWO, kept: { cpus: 1001 } }] },
-  { when: 'it fits beside the held room', nodes: [{ lower: TWO, kept: { cpus: 1000 } }], ground: 'lowerPods n0' },
+  { when: 'kube-scheduler might take held capacity', nodes: [{ lower: TWO }, { lower: TWO, kept: { cpus: 1001 } }] },
+  { when: 'it fits beside the held capacity', nodes: [{ lower: TWO, kept: { cpus: 1000 } }], ground: 'lowerPods n0' },
   { when: 'a lower Pod has the last slot', nodes: [{ lower: [ONE], podLimit: 1 }], ground: 'lowerPods n0' },
 ])('the ground to release a Pod without a node if $when: $ground', ({ nodes, shape, rival, ground }) => {
   const found = groundsOn(nodes, rival).of(candidate('a', shape));
@@ -128,7 +128,7 @@ test.each<{ when: string; lines: Candidate[][]; unplaced?: GuestPod[]; canGrow?:
   { when: 'its role has 9 unplaced Pods', lines: [[LARGE], [ofRole('web', 'b')], [ofRole('x', 'c')]], unplaced: several(9), released: 'a c' },
   { when: 'a limit refuses a Pod', lines: [[ofRole('web', 'refused')], [LARGE]], released: 'a' },
   { when: 'two roles wait', lines: [[ofRole('x', 'c')], [ofRole('x', 'd')], [LARGE], [ofRole('web', 'b')]], released: 'a c b d' },
-  { when: 'lower Pods leave room for two', lines: [SMALL], unplaced: several(10), released: 'a b' },
+  { when: 'lower Pods leave capacity for two', lines: [SMALL], unplaced: several(10), released: 'a b' },
   { when: 'kube-scheduler has not tried an earlier Pod', lines: [SMALL, [ofRole('web', 'z')]], unplaced: [unplaced('t'), unplaced('u', 'released')], released: 'z' },
 ])('if $when, one round releases "$released"', ({ lines, unplaced: before = [], canGrow = false, released }) => {
   const shares = new Map([['web', 0], ['x', 0.5]]);

@@ -142,7 +142,7 @@ export class UnplacedController implements Controller {
     } catch (error) {
       if (!isKubeError(error)) throw error;
       if (error.code !== 'conflict' && error.code !== 'notFound')
-        log.warn('a Pod was not released', { pod: cacheKey(pod.metadata), error: error.message });
+        log.warn('a Pod was not admitted', { pod: cacheKey(pod.metadata), error: error.message });
     }
   }
 }

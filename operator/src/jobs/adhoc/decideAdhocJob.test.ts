@@ -87,11 +87,11 @@ const CONDITIONS: readonly Row[] = [
   {
     sentence: 'gives the reason when all instances are pending',
     facts: facts([], {
-      pendingReport: { fits: false, summary: 'all agents are full', heldBack: [] },
+      pendingReport: { fits: false, summary: 'all nodes are full', heldBack: [] },
     }),
     status: 'Unknown',
     reason: 'InstancesPending',
-    message: '0 of 2 instances finished, 2 wait: all agents are full',
+    message: '0 of 2 instances finished, 2 wait: all nodes are full',
   },
   {
     sentence: 'an image that cannot be pulled is named',
@@ -99,7 +99,7 @@ const CONDITIONS: readonly Row[] = [
     status: 'Unknown',
     reason: 'ImagePullBackOff',
     message:
-      '0 of 2 instances finished; instance 1 on node-1: ImagePullBackOff: Back-off pulling image "app:1"; check spec.template.image and whether the agents can pull it',
+      '0 of 2 instances finished; instance 1 on node-1: ImagePullBackOff: Back-off pulling image "app:1"; check spec.template.image and whether the nodes can pull it',
   },
   {
     sentence: 'a failure is reported while its retry is pending',
@@ -193,7 +193,7 @@ const CONDITIONS: readonly Row[] = [
     status: 'False',
     reason: 'RanTooLong',
     message:
-      '0 of 1 instances finished within spec.maxRunSeconds (60); instance 0 on node-1: ImagePullBackOff: Back-off pulling image "app:1"; check spec.template.image and whether the agents can pull it',
+      '0 of 1 instances finished within spec.maxRunSeconds (60); instance 0 on node-1: ImagePullBackOff: Back-off pulling image "app:1"; check spec.template.image and whether the nodes can pull it',
   },
 ];
 
@@ -248,7 +248,7 @@ describe('the reason that instances are pending', () => {
   test('is reported for each cause, and is a placement problem only for instances that are allowed to start', () => {
     const pendingReport = {
       fits: false,
-      summary: 'no agent fits',
+      summary: 'no node fits',
       heldBack: [{ check: 'X', agents: 2 }],
     };
     const change = { instances: 4, parallelism: 1, maxRetries: 1 };
@@ -256,7 +256,7 @@ describe('the reason that instances are pending', () => {
     expect(all.status.pending).toMatchObject({
       instances: 4,
       summary:
-        '1 of them: no agent fits; ' +
+        '1 of them: no node fits; ' +
         '1 of them: backing off after failed or short-lived runs; ' +
         '2 of them: spec.parallelism lets 1 run at once; next try at 2026-01-01T00:30:25Z',
       heldBack: pendingReport.heldBack,
@@ -523,12 +523,12 @@ test.each([
 
 test.each([
   [true, 'the Pod of the ended task is being deleted', undefined],
-  [false, 'no room', []],
+  [false, 'no capacity', []],
 ])('an evicted instance that would fit (%s) waits because: %s', (fits, summary, heldBack) => {
   const metadata = { deletionTimestamp: secondsAgo(2) };
   const annotations = { [ANNOTATION.intent]: 'preempt' };
   const task = { instance: 0, status: ended(137, secondsAgo(1)), annotations, metadata };
-  const pendingReport = { fits, summary: 'no room', heldBack: [] };
+  const pendingReport = { fits, summary: 'no capacity', heldBack: [] };
   const { pending } = decideAdhocJob(
     facts([task], { change: { instances: 1 }, pendingReport }),
   ).status;

@@ -18,8 +18,8 @@ export function decideGangBlocked(
   if (startable >= minCount || pending < minCount) return undefined;
   const needs = `the gang needs ${minCount} instances together`;
   if (retried < minCount)
-    return `${needs}, but ${pending - retried} of its ${pending} are not retried, because agents refused their template; correct the template`;
+    return `${needs}, but ${pending - retried} of its ${pending} are not retried, because nodes refused their template; correct the template`;
   return startable === 0
     ? undefined
-    : `${needs}, but its claims let only ${startable} start; free or add devices, or use volume claims that are bound and that several agents can mount`;
+    : `${needs}, but its claims let only ${startable} start; free or add devices, or use volume claims that are bound and that several nodes can mount`;
 }

@@ -185,7 +185,7 @@ function withoutTheRest(facts: Facts, plan: Plan, { agents, starts }: Standing):
 
 function describe({ tasks }: Facts, { counts }: Status, clauses: readonly string[]): string {
   const problem = findProblemTask(tasks);
-  const figures = `finished on ${counts?.finished} of ${counts?.desired} agents`;
+  const figures = `finished on ${counts?.finished} of ${counts?.desired} nodes`;
   return [figures, ...clauses, ...(problem ? [describeTrouble(problem)] : [])].join('; ');
 }
 
@@ -201,17 +201,17 @@ function withoutList(facts: Facts, isStopped: boolean): Plan {
     return ended(facts, status, {
       reason: 'AgentsUnavailable',
       message:
-        "no agent matches spec.constraints, spec.pools and the template's nodeSelector, nodeAffinity and tolerations; correct them, or label a node",
+        "no node matches spec.constraints, spec.pools and the template's nodeSelector, nodeAffinity and tolerations; correct them, or label a node",
     });
   if (list?.kind === 'lost')
     return ended(facts, status, {
       reason: 'AgentListLost',
-      message: `ControllerRevision ${list.name} no longer lists the job's agents, so Mezzo cannot tell where the task has run; create the job again`,
+      message: `ControllerRevision ${list.name} no longer lists the job's nodes, so Mezzo cannot tell where the task has run; create the job again`,
     });
   const message =
     list?.kind === 'refused'
-      ? `the API server refuses the ControllerRevision that lists the job's agents: ${list.why}`
-      : (rejection?.message ?? "the job's agents are being chosen");
+      ? `the API server refuses the ControllerRevision that lists the job's nodes: ${list.why}`
+      : (rejection?.message ?? "the job's nodes are being chosen");
   const condition = {
     type: 'Succeeded',
     status: 'Unknown',

@@ -5,7 +5,7 @@ import type { PerAgentFacts } from './gatherPerAgent.ts';
 
 type Status = NonNullable<ServiceJobObject['status']>;
 
-const SURPLUS = 'its agent no longer matches the job, or has another instance (spec.perAgent)';
+const SURPLUS = 'its node no longer matches the job, or has another instance (spec.perAgent)';
 
 /**
  * Adapts the plan of a job with `perAgent`. While an update replaces instances, only their

@@ -63,9 +63,9 @@ const READINESS_CHECKS: readonly ReadinessCheck[] = [
   lastWatch,
 ];
 
-const PER_AGENT = ' (one per matching agent; spec.instances has no effect)';
+const PER_AGENT = ' (one per matching node; spec.instances has no effect)';
 const NO_AGENTS =
-  "; no agent that accepts new tasks matches spec.constraints and the template's nodeSelector, nodeAffinity and tolerations: correct them, or label or add a node";
+  "; no node that accepts new tasks matches spec.constraints and the template's nodeSelector, nodeAffinity and tolerations: correct them, or label or add a node";
 
 /** Decides the condition that `kubectl get` shows. */
 export function decideReadyCondition(
@@ -99,11 +99,10 @@ export function decideReadyCondition(
 
 function describeExtra(facts: ServiceJobFacts, { forDrain, waiting }: ReadinessInput): string {
   const { length: forMoves } = extraForMoves(facts);
-  if (forDrain === 0)
-    return forMoves === 0 ? '' : `; ${forMoves} extra for a move to another agent`;
+  if (forDrain === 0) return forMoves === 0 ? '' : `; ${forMoves} extra for a move to another node`;
   return waiting.slots.length === 0
-    ? `; ${forDrain} extra while an agent is cordoned or drained`
-    : `; an agent is cordoned or drained, and ${waiting.slots.length} extra cannot start yet: ${whyWaiting(facts, waiting)}`;
+    ? `; ${forDrain} extra while a node is cordoned or drained`
+    : `; a node is cordoned or drained, and ${waiting.slots.length} extra cannot start yet: ${whyWaiting(facts, waiting)}`;
 }
 
 const describeWaiting = (facts: ServiceJobFacts, waiting: WaitingInstances): string =>
@@ -176,7 +175,7 @@ function updating(
   const order =
     facts.exclusiveClaim === undefined
       ? ''
-      : `; each stops before its successor starts, as PersistentVolumeClaim ${facts.exclusiveClaim} can be mounted on one agent only`;
+      : `; each stops before its replacement Pod starts, as PersistentVolumeClaim ${facts.exclusiveClaim} can be mounted on one node only`;
   const target = isPinned(facts)
     ? `revision ${facts.spec.update?.revision}`
     : 'the newest template';

@@ -61,11 +61,11 @@ const CONDITIONS: readonly Row[] = [
   {
     sentence: 'an instance waits, and the report says why',
     facts: facts([running(0)], {
-      pendingReport: { fits: false, summary: 'all agents are full', heldBack: [] },
+      pendingReport: { fits: false, summary: 'all nodes are full', heldBack: [] },
     }),
     status: 'False',
     reason: 'InstancesPending',
-    message: '1 of 2 instances run, 1 wait: all agents are full',
+    message: '1 of 2 instances run, 1 wait: all nodes are full',
   },
   {
     sentence: 'a Pod exists and its container does not run yet',
@@ -81,7 +81,7 @@ const CONDITIONS: readonly Row[] = [
     status: 'False',
     reason: 'ImagePullBackOff',
     message:
-      '1 of 2 instances run; instance 1 on node-7: ImagePullBackOff: Back-off pulling image "app:1"; check spec.template.image and whether the agents can pull it',
+      '1 of 2 instances run; instance 1 on node-7: ImagePullBackOff: Back-off pulling image "app:1"; check spec.template.image and whether the nodes can pull it',
   },
   {
     sentence: 'an instance that failed and has no newer task is reported with its exit code',
@@ -435,10 +435,10 @@ describe('(describe) the rollout of a changed template', () => {
     expect(next(30_000).kills.map(({ task }) => task.instance)).toEqual([1]);
   });
   test('stops no instance whose replacement would not fit, and reports why', () => {
-    const held = 'no agent has 3 cpus even when empty; the largest has 2';
+    const held = 'no node has 3 cpus even when empty; the largest has 2';
     const replaceable = () => ({ tasks: [], held });
     const plan = decideServiceJob(facts([old(0), old(1)], { replaceable }));
-    const noRoom = `no more instances are stopped, since their replacements would find no room: ${held}`;
+    const noRoom = `no more instances are stopped, since their replacements would find no capacity: ${held}`;
     expect(plan).toMatchObject({ kills: [], wakeAtMs: NOW_MS + 10_000 });
     expect(plan.status.update).toMatchObject({ state: 'ROLLING_FORWARD', message: noRoom });
     expect(plan.condition).toMatchObject({
@@ -465,7 +465,7 @@ describe('(describe) the rollout of a changed template', () => {
     [
       'another instance cannot be placed',
       { sla: { minAvailable: 2 }, instances: 3 },
-      'the other instances have found no room; lower minAvailable, or make room',
+      'the other instances have found no capacity; lower minAvailable, or free capacity',
     ],
   ])('names the setting that prevents it from stopping any instance: %s', (_what, change, why) => {
     const extra = running(2);

@@ -154,7 +154,7 @@ function withMoveExtras(
 ): readonly DemandSlot[] {
   const extras = extraForMoves(facts);
   if (extras.length === 0) return demand;
-  const neverPreempts = 'the extra instance of a move uses only free room';
+  const neverPreempts = 'the extra instance of a move uses only free capacity';
   return demand.map((slot) =>
     extras.includes(slot.task.instance)
       ? { ...slot, task: { ...slot.task, group: { ...slot.task.group, neverPreempts } } }

@@ -25,7 +25,7 @@ export function decideSlaCondition(
 }
 
 function whyNoSpare(facts: ServiceJobFacts, waiting: WaitingInstances): string {
-  const more = facts.spec.perAgent === true ? 'matching agents' : 'instances';
+  const more = facts.spec.perAgent === true ? 'matching nodes' : 'instances';
   if (needsExtraToDrain(facts) && maxExtraInstances(facts) === 0)
     return `${whyNoExtra(facts)}; lower spec.sla.minAvailable, or add ${more}`;
   return waiting.slots.length === 0

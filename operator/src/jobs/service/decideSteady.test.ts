@@ -113,7 +113,7 @@ test('the open slots of a steady AdhocJob give the plan of the whole job, now an
 test.each<[string, TaskShape, Partial<ServiceJobFacts>]>([
   ['a task of another template', { hash: 'hash-0' }, {}],
   ['a task of another size', { cpus: '2' }, {}],
-  ['a task on an agent that is drained', {}, { drainingAgents: new Set(['node-1']) }],
+  ['a task on a node that is drained', {}, { drainingAgents: new Set(['node-1']) }],
   ['a template that is not yet known to work', {}, { status: { numbers: '0-1' } }],
 ])('a job with %s is decided as a whole', (_what, shape, more) => {
   const facts = factsOf([[READY], [{ ...READY, ...shape }]]);

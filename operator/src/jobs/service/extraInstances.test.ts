@@ -44,7 +44,7 @@ describe('while an agent is drained', () => {
       [LEFT, RIGHT],
       0,
     ],
-    ['a job with no task on the agent gets no extra instance', {}, [on('node-2', 0), RIGHT], 0],
+    ['a job with no task on the node gets no extra instance', {}, [on('node-2', 0), RIGHT], 0],
     ['an unready task needs no extra instance', {}, [{ agent: 'node-1' }, RIGHT], 0],
     ['a stopping task needs no extra instance', {}, [on('node-1', 0, LEAVING), RIGHT], 0],
     [
@@ -81,12 +81,12 @@ describe('while an agent is drained', () => {
     expect(before.condition).toMatchObject({
       status: 'True',
       message: expect.stringMatching(
-        /^2 of 2 instances run; an agent is cordoned or drained, and 1 extra cannot start yet: ./,
+        /^2 of 2 instances run; a node is cordoned or drained, and 1 extra cannot start yet: ./,
       ),
     });
     const started = facts({}, [LEFT, RIGHT, on('node-2', 2)], { status: { numbers: '0-2' } });
     expect(decideServiceJob(started).condition?.message).toMatch(
-      /; 1 extra while an agent is cordoned or drained$/,
+      /; 1 extra while a node is cordoned or drained$/,
     );
     const tasks = [on('node-1', 0, LEAVING), RIGHT, on('node-2', 2)];
     const after = decideServiceJob(facts({}, tasks, { status: { numbers: '0-2' } }));
@@ -100,7 +100,7 @@ describe('while an agent is drained', () => {
       budget: { condition: budgetKept('shop-mezzo-sla', 2) },
     } as unknown as Partial<ServiceJobFacts>);
     expect(decideSlaCondition(job, { slots: [] })?.message).toMatch(
-      /spec.perAgent allows no extra instance; lower spec.sla.minAvailable, or add matching agents$/,
+      /spec.perAgent allows no extra instance; lower spec.sla.minAvailable, or add matching nodes$/,
     );
   });
 

@@ -44,7 +44,7 @@ function agentsPause(
   const lost = lostAgents.slice(acceptedAgents);
   const more = lost.length > MAX_NAMED_AGENTS ? ` and ${lost.length - MAX_NAMED_AGENTS} more` : '';
   const why =
-    `the update is paused, since agents stopped responding soon after revision ${revision} started there: ` +
+    `the update is paused, since nodes stopped responding soon after revision ${revision} started there: ` +
     `${lost.slice(0, MAX_NAMED_AGENTS).join(', ')}${more}; if the revision is the cause, roll back or change the template`;
   return awaitingApproval(facts, why, approval);
 }

@@ -98,5 +98,5 @@ export function goesOnWithoutExtras(
 export function describePreempting({ status }: SharedFacts, { preempting }: SuccessorRoom) {
   if (preempting.length === 0) return undefined;
   const detail = roomBeingMade(status.preemptions ?? []);
-  return `old instances keep running until preemption has made room for their replacements${detail === undefined ? '' : `: ${detail}`}`;
+  return `old instances keep running until preemption has freed capacity for their replacements${detail === undefined ? '' : `: ${detail}`}`;
 }

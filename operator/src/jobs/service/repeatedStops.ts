@@ -68,6 +68,6 @@ export function afterBackOff(
     tasks: [],
     held:
       replaceable(wish).held ??
-      `instance ${first.instance} was stopped before, found no room for the new template and got its former one back; it is tried again after ${isoTime(stopTimes(first))}`,
+      `instance ${first.instance} was stopped before, found no capacity for the new template and got its former one back; it is tried again after ${isoTime(stopTimes(first))}`,
   };
 }

@@ -267,14 +267,14 @@ function whyNoRoom(facts: ServiceJobFacts, job: JobInstances, found: Replaceable
   const why = found.held ?? (found.preempting && facts.rejection?.message);
   return (
     why &&
-    `no more instances are stopped, since their replacements would find no room: ${why}${extrasRemark(facts, job)}`
+    `no more instances are stopped, since their replacements would find no capacity: ${why}${extrasRemark(facts, job)}`
   );
 }
 
 function extrasRemark(facts: ServiceJobFacts, { live, own, surge }: JobInstances): string {
   if (surge === 0 || live.every(({ instance }) => own.has(instance))) return '';
   return mayStopFirst(facts)
-    ? `; the extra instances of this update count too, and replace old instances after ${LONG_WAIT_MS / 1000} s if their room is needed`
+    ? `; the extra instances of this update count too, and replace old instances after ${LONG_WAIT_MS / 1000} s if their capacity is needed`
     : '; the extra instances of this update count too, and can stop only if you lower spec.sla.minAvailable';
 }
 
@@ -348,7 +348,7 @@ const whyPending = (facts: ServiceJobFacts): string | undefined =>
 
 function noRoom(facts: ServiceJobFacts): string {
   const why = whyPending(facts);
-  return `found no room; lower minAvailable, or make room${why === undefined ? '' : `: ${why}`}`;
+  return `found no capacity; lower minAvailable, or free capacity${why === undefined ? '' : `: ${why}`}`;
 }
 
 /** Explains why no more than `spec.sla.minAvailable` instances are ready, and how to fix it. */
@@ -379,7 +379,7 @@ function whyBound(facts: ServiceJobFacts, working: number, surge: number): strin
   const why = whyPending(facts);
   return surge === 0 || why === undefined
     ? undefined
-    : `no old instance is stopped before an extra instance has started, or has waited ${LONG_WAIT_MS / 1000} s for room: ${why}`;
+    : `no old instance is stopped before an extra instance has started, or has waited ${LONG_WAIT_MS / 1000} s for capacity: ${why}`;
 }
 
 /**

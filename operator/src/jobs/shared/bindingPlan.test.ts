@@ -54,7 +54,7 @@ test.each<[string, NonNullable<Node['spec']>, readonly Toleration[], string | un
   const plan = bindingPlanOf(all.world, { tasks: [task], templateHash: 'now', nowMs: NOW_MS });
   expect(plan.handOvers).toEqual(fault === undefined ? [task] : []);
   expect(plan.kills.map(({ why }) => why)).toEqual(
-    fault === undefined ? [] : [`agent node-1 takes no new tasks: ${fault}`],
+    fault === undefined ? [] : [`node node-1 takes no new tasks: ${fault}`],
   );
 });
 

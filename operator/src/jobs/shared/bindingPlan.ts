@@ -57,5 +57,5 @@ function agentFault(
   const node = nodes.get(key);
   const fault =
     node === undefined ? 'NodeGone' : nodeFault(node, agents.get(key), pod.spec.tolerations);
-  return fault === undefined ? undefined : `agent ${agent} takes no new tasks: ${fault}`;
+  return fault === undefined ? undefined : `node ${agent} takes no new tasks: ${fault}`;
 }

@@ -41,7 +41,7 @@ const KILL_SENTENCES = {
   Duplicate: 'another task runs the same instance',
   Surplus: SCALED_DOWN,
   JobStopping: 'the job has ended or is being deleted',
-  Lost: 'its agent was lost',
+  Lost: 'its node was lost',
   InstanceDone: 'the instance has already finished',
 } as const satisfies Record<KillWhy, string>;
 

@@ -48,12 +48,12 @@ const POD_TEMPLATE_FIELDS: Fields = {
  * beyond their message.
  */
 const remediesOf = (fields: Fields): { readonly [reason: string]: string } => {
-  const image = `check ${fields.image} and whether the agents can pull it`;
+  const image = `check ${fields.image} and whether the nodes can pull it`;
   const program = `check ${fields.command} and whether the image has the program`;
   return {
     ImagePullBackOff: image,
     ErrImagePull: image,
-    ErrImageNeverPull: `load the image onto the agents or change ${fields.pullPolicy}`,
+    ErrImageNeverPull: `load the image onto the nodes or change ${fields.pullPolicy}`,
     InvalidImageName: `correct ${fields.image}`,
     CreateContainerConfigError: `create the missing object (the task then starts automatically), or correct ${fields.inputs}`,
     CreateContainerError: program,

@@ -73,14 +73,14 @@ const cpusOf = (path: string, cpus: number): AgentReservation => ({
 test.each([
   { what: 'its own reservation', reserved: [[cpusOf('eng/web', 500)]], runs: true },
   {
-    what: 'two on one agent',
+    what: 'two on one node',
     reserved: [[cpusOf('eng/web', 300), cpusOf('eng', 200)]],
     runs: true,
   },
   { what: 'the limit plus one of a role above', reserved: [[cpusOf('eng', 250)]], runs: true },
   { what: 'a small one that uses up the limit', reserved: [[cpusOf('eng/web', 250)]], runs: false },
   {
-    what: 'two on two agents',
+    what: 'two on two nodes',
     reserved: [[cpusOf('eng', 200)], [cpusOf('eng', 200)]],
     runs: false,
   },
@@ -326,14 +326,14 @@ describe('(describe) the search for the reason why a job is pending', () => {
       return { ...job({ role: '*' }), status };
     };
     expect(gather(updated(), 100)).toEqual(NOT);
-    expect(gather(updated(), 1_000).summary).toContain('there are no agents');
-    expect(gather(updated('now'), 100).summary).toContain('there are no agents');
+    expect(gather(updated(), 1_000).summary).toContain('there are no nodes');
+    expect(gather(updated('now'), 100).summary).toContain('there are no nodes');
   });
 
   test('runs for a running job only after a lost instance has been pending for a second', () => {
     const running = { ...job({ role: '*' }), status: { counts: { running: 1 } } };
     expect(gather(running, 100)).toEqual(NOT);
-    expect(gather(running, 1_000).summary).toContain('there are no agents');
+    expect(gather(running, 1_000).summary).toContain('there are no nodes');
   });
 
   test.each<[string, number, number, number, boolean]>([
@@ -356,6 +356,6 @@ describe('(describe) the search for the reason why a job is pending', () => {
     });
     const two = job({ role: '*', instances: 2 });
     expect(gather(two, 5_000, [pod('a'), pod('b')])).toEqual(NOT);
-    expect(gather(two, 5_000, [pod('a'), pod('a')]).summary).toContain('there are no agents');
+    expect(gather(two, 5_000, [pod('a'), pod('a')]).summary).toContain('there are no nodes');
   });
 });

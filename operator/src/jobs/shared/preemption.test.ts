@@ -128,7 +128,7 @@ describe("(describe) the role setting that prevents preemption, in a pending job
     [{ delaySeconds: 600 }, 'may not preempt until 2026-01-01T00:10:00Z (spec.preemption.delay'],
   ])('%j', async (preemption, words) => {
     const summary = await summaryOf(preemption);
-    expect(summary).toContain(`other tasks might make room, but role web ${words}`);
+    expect(summary).toContain(`other tasks might free capacity, but role web ${words}`);
     await operator.set.preemption.consider();
     expect(records()).toEqual([]);
   });
@@ -141,7 +141,7 @@ describe("(describe) the role setting that prevents preemption, in a pending job
     all.make(SERVICE_JOBS, 'vip', spec(1, 'production', '1'));
     await operator.reconcile('serviceJob', 'apps/vip');
     expect(job('vip').status?.pending?.summary).toBe(
-      'the only agent does not fit; 1 agent has free capacity that is guaranteed to role db',
+      'the only node does not fit; 1 node has free capacity that is guaranteed to role db',
     );
   });
   test('is omitted once the preemption delay has passed', async () => {
@@ -182,7 +182,7 @@ test("evicts no task from an agent where another Pod's anti-affinity excludes th
   expect(records()).toEqual([]);
   await operator.reconcile('serviceJob', 'apps/vip');
   expect(job('vip').status?.pending?.summary).toContain(
-    `preemption would not help: even without the tasks that it may preempt, 1 agent has a Pod whose podAntiAffinity excludes this task from its ${hostname}`,
+    `preemption would not help: even without the tasks that it may preempt, 1 node has a Pod whose podAntiAffinity excludes this task from its ${hostname}`,
   );
   all.api.delete(PODS, { name: 'shy', namespace: 'apps' }, { gracePeriodSeconds: 0 });
   await operator.set.preemption.consider();
@@ -366,7 +366,7 @@ describe('instances that cannot run', () => {
 
   test.each([
     ['are too large', spec(50, 'production', '100')],
-    ['match no agent', spec(50, 'production', '1', nowhere)],
+    ['match no node', spec(50, 'production', '1', nowhere)],
     ['wait at the limit of their role', spec(50, 'production', '1', { role: 'full' })],
   ])(
     'are evaluated once as a group if they %s, so another job can preempt in the same pass',
@@ -595,7 +595,7 @@ describe('a preemption is abandoned', () => {
   test.each<[string, string, () => Promise<unknown>]>([
     ['its victim does not end', 'which does not end', () => clock.advance(50_000)],
     [
-      'its agent is cordoned',
+      'its node is cordoned',
       'cannot start on node-1, which is cordoned',
       async () =>
         all.api.patch(NODES, { name: 'node-1' }, 'merge', { spec: { unschedulable: true } }),

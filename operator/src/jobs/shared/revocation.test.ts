@@ -142,7 +142,7 @@ test('names the PodDisruptionBudget that refuses every eviction, on the job and 
   protect({ [LABEL.job]: 'batch' });
   await lack();
   const event =
-    'Warning RevocationBlocked: the eviction of borrower apps/batch-1-0 from node-1, which lacks CPU, is blocked by PodDisruptionBudget apps/keep, which allows no eviction now; relax that budget or add capacity';
+    'Warning RevocationBlocked: the eviction of revocable Pod apps/batch-1-0 from node-1, which lacks CPU, is blocked by PodDisruptionBudget apps/keep, which allows no eviction now; relax that budget or add capacity';
   expect(operator.events.lines).toEqual([`batch: ${event}`, `node-1: ${event}`]);
   expect(lost()).toBeUndefined();
 });

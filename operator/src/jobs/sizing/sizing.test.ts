@@ -521,8 +521,8 @@ describe('between two samples', () => {
   test.each([
     ['a CPU spike', { cpus: 700 }, 0, { cpus: 700, mem: 100 * MIB }],
     ['a memory spike', { cpus: 100, mib: 900 }, 0, { cpus: 100, mem: 900 * MIB }],
-    ['a fully loaded agent', { cpus: 100 }, 63_000, { cpus: 200, mem: 100 * MIB }],
-    ['a CPU spike on a fully loaded agent', { cpus: 600 }, 63_000, { cpus: 1000, mem: 100 * MIB }],
+    ['a fully loaded node', { cpus: 100 }, 63_000, { cpus: 200, mem: 100 * MIB }],
+    ['a CPU spike on a fully loaded node', { cpus: 600 }, 63_000, { cpus: 1000, mem: 100 * MIB }],
   ])('%s raises the peak but not the typical usage', async (_name, use, nodeMillis, peak) => {
     const pod = await sampled();
     const usual = book.of(KEY)?.usual;

@@ -134,7 +134,7 @@ function waitingOf(vacant: readonly (readonly [number, InstanceState])[]): Prepa
   const notes = vacant.flatMap(([instance, { home, fault }]) =>
     home === undefined || fault !== undefined
       ? []
-      : `instance ${instance} can run only on agent ${home.agent}, which has the volume of PersistentVolumeClaim ${home.claim}`,
+      : `instance ${instance} can run only on node ${home.agent}, which has the volume of PersistentVolumeClaim ${home.claim}`,
   );
   return { claims: first[1], notes: notes.slice(0, MAX_NAMED_HOMES) };
 }

@@ -51,9 +51,9 @@ test('records an operation with its amounts, and the reason if it failed', () =>
     message: 'reserve cpus 2',
     details: { agent: 'node-1', outcome: 'done' },
   });
-  const failed = entryOf({ kind: 'operation', agent: 'node-1', operation, fault: 'no room' });
+  const failed = entryOf({ kind: 'operation', agent: 'node-1', operation, fault: 'no capacity' });
   expect(failed).toMatchObject({
-    message: 'reserve cpus 2: no room',
+    message: 'reserve cpus 2: no capacity',
     details: { outcome: 'failed' },
   });
 });

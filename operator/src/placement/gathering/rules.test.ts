@@ -46,8 +46,8 @@ const NO_SHARES = { input: { hasReclaim: false, hasGuarantees: false } };
 // biome-ignore format: a table
 test.each<Partial<ClusterSetting> & { when: string; group?: Partial<TaskGroup>; gatherer?: Partial<TaskGroup>; goesFirst: boolean }>([
   { when: "the gatherer's role borrows a limit that both share", goesFirst: true },
-  { when: 'it borrows room instead', roles: [ORG], tasks: running('org/b', 4), goesFirst: true },
-  { when: 'it borrows room, but the gatherer is owed a GPU', agents: [{ ...A, total: { ...A.total, gpus: 2000 } }], roles: [ORG], tasks: running('org/b', 4), gatherer: { resources: { cpus: 1000, gpus: 1000 } }, goesFirst: false },
+  { when: 'it borrows capacity instead', roles: [ORG], tasks: running('org/b', 4), goesFirst: true },
+  { when: 'it borrows capacity, but the gatherer is owed a GPU', agents: [{ ...A, total: { ...A.total, gpus: 2000 } }], roles: [ORG], tasks: running('org/b', 4), gatherer: { resources: { cpus: 1000, gpus: 1000 } }, goesFirst: false },
   { when: 'a third role borrows that limit', tasks: [...running('org/c'), task('b', 1, 'A', { role: 'org/b' })], goesFirst: false },
   { when: 'the gatherer is outside that limit', roles: [FAIR, SHARED_LIMIT], tasks: [...running('org/c'), ...running('batch', 3)], gatherer: { role: rolePath('batch') }, goesFirst: false },
   { when: 'the gatherer is production', gatherer: FIXED, goesFirst: false },
@@ -98,11 +98,11 @@ test.each<Partial<ClusterSetting> & { when: string; held?: Partial<TaskGroup>; r
   { when: 'it is served first', ...SERVED_FIRST, is: false },
   { when: 'it is revocable', held: { tier: 'revocable' }, is: false },
   { when: 'reclaim is off', ...NO_SHARES, is: false },
-  { when: 'only a guarantee wants the room of its share', tasks: [], roles: [FAIR, guaranteed('web', 3)], is: false },
+  { when: 'only a guarantee wants the capacity of its share', tasks: [], roles: [FAIR, guaranteed('web', 3)], is: false },
   { when: 'the rival has a higher priority in its role', rival: { role: rolePath('batch'), priority: 1 }, is: false },
   { when: 'the rival is production', rival: FIXED, is: false },
-  { when: 'the rival can use only another agent', agents: [A, cpuAgent('B', 1)], rival: { ...withRules({ nodeSelector: { hostname: 'B' } }), resources: { cpus: 1000 } }, is: false },
-  { when: 'the rival is owed room only in another pool', agents: POOLS, tasks: [...running('batch'), task('own', 6, 'A', OWN)], is: false },
+  { when: 'the rival can use only another node', agents: [A, cpuAgent('B', 1)], rival: { ...withRules({ nodeSelector: { hostname: 'B' } }), resources: { cpus: 1000 } }, is: false },
+  { when: 'the rival is owed capacity only in another pool', agents: POOLS, tasks: [...running('batch'), task('own', 6, 'A', OWN)], is: false },
 ])('room for a task of 3 CPUs is gathered in vain if $when: $is', ({ held, rival: more, is, ...cluster }) => {
   const [gatherer, rival] = [groupOf('batch', 3, { jobUid: 'new', ...held }), groupOf('web', 3, more)];
   const state = sharedState({ agents: [A], tasks: running('batch'), ...cluster }, [[gatherer, 1], [groupOf('web', 3), 4]]);

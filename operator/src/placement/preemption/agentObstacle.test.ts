@@ -63,7 +63,7 @@ interface Row extends Partial<ClusterSetting> {
 test.each<Row>([
   { when: 'it fits', tasks: [BYSTANDER] },
   { when: 'it lacks a CPU', tasks: [task('a', 3), task('idle', 0)], is: ['Insufficient', 'agent', 'a'], lacks: { cpus: 1000 }, shortage: 1 },
-  { when: 'the agent is closed', agents: [{ ...A, schedulable: false }], tasks: [BYSTANDER], is: ['AgentUnschedulable', 'agent', ''] },
+  { when: 'the node is closed', agents: [{ ...A, schedulable: false }], tasks: [BYSTANDER], is: ['AgentUnschedulable', 'agent', ''] },
   { when: 'it has no Pod slot', tasks: [task('idle', 0)], input: { podSlots: { left: () => 0 } }, is: ['PodLimitReached', 'agent', 'idle'] },
   { when: 'its port is taken', tasks: [task('a', 1, 'A', { spec: ON_PORT }), BYSTANDER], group: withRules(ON_PORT), is: ['HostPort', 'agent', 'a'] },
   { when: 'it avoids a Pod', tasks: [task('a', 1), BYSTANDER], group: awayFrom('a', 'zone'), ignoresSpread: true, is: ['PodAntiAffinity', IN_ZONE, 'a'] },
@@ -73,10 +73,10 @@ test.each<Row>([
   { when: 'it needs a Pod', tasks: [task('a', 1, 'B', { spec: AVOIDS_VIP })], group: nearTo('db', 'zone'), is: ['PodAffinity', 'agent', ''] },
   { when: 'it exceeds a limit', tasks: [task('b', 4, 'B', OWN), BYSTANDER], roles: [limited('web', 5)], is: ['RoleLimit', 'cluster', 'b'], lacks: TWO_CPUS, shortage: 1 },
   { when: "it exceeds its tier's limit", tasks: [task('b', 1, 'B', { ...OWN, ...FIXED })], roles: [roleWith('web', { tierLimits: { production: TWO_CPUS } })], is: ['TierLimit', 'cluster', 'b'], lacks: TWO_CPUS },
-  { when: 'reserved room here would need no quota', agents: [reservedAgent('A', 4, 1), reservedAgent('B', 4, 1)], tasks: [task('a', 1, 'A', RESERVED), task('b', 1, 'B', RESERVED), BYSTANDER], roles: [limited('web', 2)], is: ['RoleLimit', 'cluster', 'a'], lacks: TWO_CPUS },
-  { when: 'a guarantee keeps the room', tasks: [task('d', 1, 'B', { role: 'db' }), BYSTANDER], roles: [guaranteed('db', 7)], is: ['HeldForGuarantee', 'cluster', 'd x'], futile: 'd', lacks: TWO_CPUS },
+  { when: 'reserved capacity here would need no quota', agents: [reservedAgent('A', 4, 1), reservedAgent('B', 4, 1)], tasks: [task('a', 1, 'A', RESERVED), task('b', 1, 'B', RESERVED), BYSTANDER], roles: [limited('web', 2)], is: ['RoleLimit', 'cluster', 'a'], lacks: TWO_CPUS },
+  { when: 'a guarantee keeps the capacity', tasks: [task('d', 1, 'B', { role: 'db' }), BYSTANDER], roles: [guaranteed('db', 7)], is: ['HeldForGuarantee', 'cluster', 'd x'], futile: 'd', lacks: TWO_CPUS },
   { when: 'that guarantee is not lent', tasks: [], roles: UNLENT, group: PREEMPTIBLE, is: ['HeldForGuarantee', 'cluster', ''], lacks: TWO_CPUS },
-  { when: 'it takes the room of a victim there', tasks: [task('a', 2, 'A', { deleting: true })], roles: UNLENT, group: PREEMPTIBLE },
+  { when: 'it takes the capacity of a victim there', tasks: [task('a', 2, 'A', { deleting: true })], roles: UNLENT, group: PREEMPTIBLE },
 ])('the obstacle for a task of 2 CPUs on A if $when', ({ agents = [A, B], group, ignoresSpread = false, is, futile = '', lacks = {}, shortage, ...cluster }) => {
   const { forecast } = preemptionState({ agents, ...cluster });
   const found = obstacleOn(forecast, waitingGroup(TWO_CPUS, group), agents[0] ?? A, { ignoresSpread });

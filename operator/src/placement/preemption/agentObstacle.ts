@@ -131,7 +131,7 @@ function shortageOf({ code, excesses: [first] = [] }: QuotaVeto): AgentObstacle[
 function atLimit({ code, limitOf, resource, pool }: QuotaVeto, { tier }: TaskGroup): Sentence {
   const where = code === 'TierLimit' ? ` for tier ${tier}` : inPool(pool);
   const limit = `the ${resource} limit of role ${limitOf}${where}`;
-  return [`has room only beyond ${limit}`, `have room only beyond ${limit}`];
+  return [`has capacity only beyond ${limit}`, `have capacity only beyond ${limit}`];
 }
 
 /**

@@ -30,7 +30,7 @@ test.each<{ when: string; rules: Partial<TaskGroup>; searching?: Partial<TaskGro
   { when: 'its rule fails anyway', rules: NEAR, tasks: [db('c', 'C')], anchors: '' },
   { when: 'a second one needs a Pod in the other zone', rules: NEAR, on: [A, C], tasks: [db('b', 'B'), db('c', 'C')], anchors: 'b c' },
   { when: 'a Pod in the other zone keeps the spread', rules: SPREAD, tasks: [vip('b', 'B'), vip('c', 'C')], anchors: 'c' },
-  { when: 'the spread has room without it', rules: SPREAD, tasks: [vip('c', 'C')], anchors: '' },
+  { when: 'the spread has capacity without it', rules: SPREAD, tasks: [vip('c', 'C')], anchors: '' },
   { when: 'another job meets that spread', rules: SPREAD, searching: OTHER_JOB, tasks: [vip('b', 'B'), vip('c', 'C')], anchors: '', mayExist: false },
   { when: 'it only avoids Pods', rules: AWAY, tasks: [db('c', 'C')], anchors: '', mayExist: false },
   { when: 'it has no rules', rules: {}, tasks: [db('b', 'B')], anchors: '', mayExist: false },

@@ -36,8 +36,8 @@ test.each<Partial<ClusterSetting> & { when: string; tasks: TaskView[]; group?: P
   { when: 'the gang has a spare member', tasks: gang(1), group: NEAR },
   { when: 'the task is the successor of the victim', tasks: gang(2), group: { ...NEAR, jobUid: 'g' } },
   { when: 'a planned task needs it', tasks: gang(2), planned: true, code: 'BreaksNeededGang' },
-  { when: 'it meets a guarantee on a cordoned agent', agents: [A, CORDONED], tasks: gang(2, DB), roles: [guaranteed('db', 2)], input: { cluster: undefined }, code: 'HeldForGuarantee' },
-  { when: 'its room stays open for that guarantee', tasks: gang(2, DB), roles: [guaranteed('db', 2)], input: { cluster: undefined } },
+  { when: 'it meets a guarantee on a cordoned node', agents: [A, CORDONED], tasks: gang(2, DB), roles: [guaranteed('db', 2)], input: { cluster: undefined }, code: 'HeldForGuarantee' },
+  { when: 'its capacity stays open for that guarantee', tasks: gang(2, DB), roles: [guaranteed('db', 2)], input: { cluster: undefined } },
   { when: 'there are no quotas', tasks: gang(2), input: { cluster: undefined, quota: undefined } },
 ])("the obstacle in the room of a gang's member is $code if $when", ({ agents = [A, B], group, planned, code, ...cluster }) => {
   const { state, victim } = withoutFirst({ agents, ...cluster });

@@ -71,12 +71,12 @@ const offered = (count: number) => ({
 // biome-ignore format: a table
 test.each<Case & { free: string | undefined }>([
   { when: 'both are empty', agents: [B, A], free: 'A' },
-  { when: 'one has reserved room', agents: [A, reservedAgent('B', 4, 2)], free: 'B' },
+  { when: 'one has reserved capacity', agents: [A, reservedAgent('B', 4, 2)], free: 'B' },
   { when: 'its GPU fits one exactly', agents: [withGpus('A', 2), withGpus('B', 1)], group: { resources: { gpus: 1000 } }, free: 'B' },
   { when: 'it would leave a GPU unused', seen: gpusOn('A'), free: 'B' },
-  { when: 'the room of one is offered', offers: [offerOf('o', 3)], free: 'B' },
-  { when: 'the only room is still coming free', tasks: [task('a', 4, 'A', { deleting: true }), task('b', 4, 'B')], free: undefined },
-  { when: '31 agents before it are offered', ...offered(31), free: 'n1031' },
+  { when: 'the capacity of one is offered', offers: [offerOf('o', 3)], free: 'B' },
+  { when: 'the only capacity is still coming free', tasks: [task('a', 4, 'A', { deleting: true }), task('b', 4, 'B')], free: undefined },
+  { when: '31 nodes before it are offered', ...offered(31), free: 'n1031' },
   { when: '32 are', ...offered(32), free: undefined },
 ])('the ideal agent is $free if $when', ({ free, ...row }) => {
   expect(candidatesIn(row).freeAgent()?.id).toBe(free);
@@ -110,11 +110,11 @@ test.each<Case & { order: string; failed?: number }>([
   { when: 'one is at its Pod limit', tasks: [task('a', 4, 'A', YOUNG), ONE_VICTIM], input: { podSlots: { left: (id) => Number(id === 'B') } }, order: 'BA' },
   { when: 'the victim on one also frees quota', tasks: [task('a', 4, 'A', YOUNG), task('b', 2, 'B', YOUNG), task('own', 2, 'B', OWN)], roles: [limited('web', 2)], order: 'BA' },
   { when: 'the younger task there frees none', tasks: [task('a', 3, 'A', { ...OWN, createdAtMs: 5 }), task('b', 2, 'B', YOUNG), task('own', 2, 'B', OWN), task('c', 9, 'C')], roles: [limited('web', 5)], order: 'AB' },
-  { when: 'reserved room needs no quota', agents: [A, reservedAgent('B', 4, 2)], tasks: [], roles: [limited('web', 2)], order: 'BA' },
+  { when: 'reserved capacity needs no quota', agents: [A, reservedAgent('B', 4, 2)], tasks: [], roles: [limited('web', 2)], order: 'BA' },
   { when: 'all are alike', agents: [C, A, B], order: 'ABC' },
   { when: 'its second victim would be slow', tasks: [task('a', 1, 'A', YOUNG), task('slow', 1, 'A', { spec: { terminationGracePeriodSeconds: 999 } }), task('p', 2, 'A', FIXED), ...several('b', 4, 1, 'B')], order: 'BA' },
   { when: 'only its first victim must free quota', tasks: [task('own', 1, 'A', OWN), task('last', 1, 'A', { ...OWN, isService: true }), ...several('a', 2, 1, 'A', YOUNG), task('b', 1, 'B', { ...OWN, hasNoRetries: true }), ...several('c', 3, 1, 'B')], roles: [limited('web', 4)], order: 'AB' },
-  { when: 'a stopping task leaves too little room on one', tasks: [task('a', 1, 'A', { deleting: true }), task('p', 3, 'A', FIXED), ONE_VICTIM], order: 'B', failed: 1 },
+  { when: 'a stopping task leaves too little capacity on one', tasks: [task('a', 1, 'A', { deleting: true }), task('p', 3, 'A', FIXED), ONE_VICTIM], order: 'B', failed: 1 },
 ])('the most promising agents are $order if $when', ({ order, failed = 0, ...row }) => {
   const failures: string[] = [];
   const agents = candidatesIn(row).promisingAgents(({ veto }, count = 1) => failures.push(`${count} ${veto.code} ${veto.detail}`));
@@ -192,7 +192,7 @@ test.each<Case & { easing: string; hasMetLimit?: boolean }>([
   { when: 'the zone has no others', agents: [A, C], tasks: FOES.toSpliced(1, 1), group: awayFrom('foe', 'zone'), easing: 'foeA' },
   { when: 'it lacks quota', agents: [A, B, C], roles: [limited('web', 2)], tasks: [task('a', 1, 'A', OWN), task('b', 1, 'B'), task('c', 1, 'C', OWN), task('own', 1, 'C', { ...OWN, job: 'vip' })], easing: 'a c' },
   { when: 'the quota is used on a node that is down', agents: [A, DOWN], roles: [limited('web', 2)], tasks: [task('b', 1, 'B', OWN)], easing: '' },
-  { when: 'a guarantee keeps the room', roles: [guaranteed('db', 6)], tasks: [task('a', 1, 'A', { role: 'db' }), task('b', 1, 'B')], easing: 'b' },
+  { when: 'a guarantee keeps the capacity', roles: [guaranteed('db', 6)], tasks: [task('a', 1, 'A', { role: 'db' }), task('b', 1, 'B')], easing: 'b' },
   { when: 'a budget allows only a part of a gang', tasks: pair(2), budgets: [budgetOf('g', 1)], easing: '', hasMetLimit: true },
   { when: 'that gang has a spare member', tasks: pair(1), budgets: [budgetOf('g', 1)], easing: 'g0', hasMetLimit: true },
   { when: 'the eviction of a needed member was refused', tasks: pair(2), refused: new Map([['g1', 'no']]), easing: '', hasMetLimit: true },
@@ -234,7 +234,7 @@ test.each<Case & { tasks: TaskView[]; why: RegExp | undefined }>([
   { when: 'it is only too young', tasks: [task('a', 12, 'A', { createdAtMs: 400_000 })], why: undefined },
   { when: 'it is safe in a contest', tasks: [task('a', 12, 'A', { createdAtMs: 400_000 })], input: { contestOf: () => CONTEST }, why: /^until 1970-01-01T00:13:20Z by Pod a, .* in turn since 1970-01-01T00:00:00Z; give role web a guarantee/ },
   { when: 'that time is over', tasks: [task('a', 12, 'A', { createdAtMs: 210_000 })], input: { contestOf: () => CONTEST }, why: undefined },
-  { when: 'its rollout has an extra Pod', tasks: [...rollout, task('b', 3, 'A', OWN)], why: /^by the rollout of \w+\/apps\/r, whose extra Pod r2 keeps its room/ },
+  { when: 'its rollout has an extra Pod', tasks: [...rollout, task('b', 3, 'A', OWN)], why: /^by the rollout of \w+\/apps\/r, whose extra Pod r2 keeps its capacity/ },
   { when: 'production has crowded it out of its share', tasks: [task('a', 4, 'A', { isService: true }), task('p', 8, 'A', { ...FIXED, role: 'other' })], why: /such as a, which is needed for its service to serve; .*production.*, or add capacity$/ },
 ])('what keeps a task from a fair share if $when', ({ why, ...cluster }) => {
   const [group, agents] = [groupOf('web', 1), [cpuAgent('A', 12)]];

@@ -23,8 +23,8 @@ const racks = (...agents: string[]) =>
 // biome-ignore format: a table
 test.each<[string, string[] | undefined, string | undefined, string[]]>([
   ['there are none', undefined, undefined, []],
-  ['no agent has one of them', ['row', 'block'], undefined, ['block']],
-  ["no agent has the gang's key", ['block'], 'row', ['block']],
+  ['no node has one of them', ['row', 'block'], undefined, ['block']],
+  ["no node has the gang's key", ['block'], 'row', ['block']],
   ['its key is among them', ['block', 'rack'], 'block', ['block', 'rack']],
   ['its key is the widest', ['rack'], 'block', ['block', 'rack']],
   ['its key lies between two', ['block', 'hostname'], 'rack', ['block', 'rack', 'hostname']],
@@ -61,8 +61,8 @@ test.each<Partial<ClusterSetting> & { when: string; count: number; second?: Task
   { when: 'all together are not', count: 9, sites: '' },
   { when: 'two further members follow', count: 3, second: GROUP, sites: 'B A B AC ABC' },
   { when: 'they are launchers', count: 3, second: LAUNCHER, sites: 'B A B ABC' },
-  { when: 'the room is too little for those', count: 7, second: GROUP, sites: 'AB ABC ABC' },
-  { when: 'an agent has no Pod slot', count: 3, input: { podSlots: { left: (id) => Number(id !== 'B') } }, sites: 'A A AC' },
+  { when: 'the capacity is too little for those', count: 7, second: GROUP, sites: 'AB ABC ABC' },
+  { when: 'a node has no Pod slot', count: 3, input: { podSlots: { left: (id) => Number(id !== 'B') } }, sites: 'A A AC' },
   { when: 'racks are equal', agents: racks('b/2/1', 'b/1/1'), count: 1, sites: 'B A B AB' },
 ])('$count members try the sites "$sites" if $when', ({ agents = RACKS, count, second, levels = ['rack'], sites, ...cluster }) => {
   const batches = [{ group: GROUP, count }, ...(second ? [{ group: second, count: 2 }] : [])];

@@ -47,12 +47,12 @@ const TWICE = {
 // biome-ignore format: a table
 test.each<Row & { when: string; plans: string; searches: boolean }>([
   { when: 'it fills the reservation', plans: 'B: b', searches: true },
-  { when: 'only another agent has victims', tasks: [task('a', 4, 'A'), task('b', 2, 'B', PRODUCTION)], plans: '', searches: true },
-  { when: 'the agent of the reservation is too small', agents: [cpuAgent('A', 5), reservedAgent('B', 3, 2)], tasks: [task('a', 5, 'A'), task('b', 1, 'B')], plans: '', searches: false },
+  { when: 'only another node has victims', tasks: [task('a', 4, 'A'), task('b', 2, 'B', PRODUCTION)], plans: '', searches: true },
+  { when: 'the node of the reservation is too small', agents: [cpuAgent('A', 5), reservedAgent('B', 3, 2)], tasks: [task('a', 5, 'A'), task('b', 1, 'B')], plans: '', searches: false },
   { when: 'its role would exceed its share even so', tasks: [task('a', 3, 'A'), task('own', 1, 'A', { role: 'web' }), ON_B], plans: '', searches: false },
   { when: 'a task of its role uses half of the reservation', tasks: [...ON_A, ON_B, task('own', 1, 'B', { role: 'web', reserved: { cpus: 1000 } })], group: { resources: { cpus: 3000 } }, plans: 'B: b', searches: true },
   { when: 'it would fill only one of two reservations', ...TWICE, agents: [PLAIN, RESERVED, reservedAgent('C', 4, 3)], tasks: [...ON_A, ON_B, task('c', 1, 'C', PRODUCTION)], plans: '', searches: true },
-  { when: 'two agents have such a reservation', ...TWICE, plans: 'C: c', searches: true },
+  { when: 'two nodes have such a reservation', ...TWICE, plans: 'C: c', searches: true },
   { when: 'a second task would not fill the other one', agents: [PLAIN, reservedAgent('B', 4, 3), reservedAgent('C', 8, 3)], tasks: [...ON_A, task('b', 1, 'B', PRODUCTION), task('c', 5, 'C', { priority: -1 })], count: 2, plans: 'C: c', searches: true },
 ])('a task beside an unused reservation gets "$plans" if $when', ({ plans, searches, ...row }) => {
   const { state, group, plan } = situation(row);
@@ -61,7 +61,7 @@ test.each<Row & { when: string; plans: string; searches: boolean }>([
 
 test('the reason counts the agent of the reservation once', () => {
   const { plan } = situation({ tasks: [task('a', 4, 'A'), task('b', 2, 'B', PRODUCTION)] });
-  expect(plan().noPlan?.why).toMatch(/2 agents have too little/);
+  expect(plan().noPlan?.why).toMatch(/2 nodes have too little/);
 });
 
 test('the planned task counts once, so its room is not reclaimed in turn', () => {
@@ -90,7 +90,7 @@ test('a placed task leaves only the rest of the reservation to fill, until it is
 
 test.each([
   ['is of another role', reservedAgent('B', 4, 2, 'batch')],
-  ['is on a closed agent, where no share counts it', { ...RESERVED, schedulable: false }],
+  ['is on a closed node, where no share counts it', { ...RESERVED, schedulable: false }],
 ])('a task gets no credit for a reservation that %s', (_when, agent) => {
   const { state, group } = situation({ agents: [PLAIN, agent] });
   expect(state.forecast.filledOn(agent, group)).toBeUndefined();

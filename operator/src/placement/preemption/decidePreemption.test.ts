@@ -37,7 +37,7 @@ function decide(group: TaskGroup, cluster: ClusterSetting, count = 1): readonly 
   return noPlan === undefined ? lines : [...lines, noPlan.why];
 }
 const NO_HELP = 'preemption would not help: even without the tasks that it may preempt,';
-const TOO_FULL = `${NO_HELP} 1 agent has too little cpus free`;
+const TOO_FULL = `${NO_HELP} 1 node has too little cpus free`;
 
 describe('who may preempt whom', () => {
   const production = { tier: 'production' } as const;
@@ -127,7 +127,7 @@ describe('no task is stopped', () => {
   });
   test('if the task fits on no agent at all', () => {
     expect(decide(vip(3), full)).toEqual([
-      'preemption would not help: no agent could run the task even if all tasks of Mezzo were stopped',
+      'preemption would not help: no node could run the task even if all tasks of Mezzo were stopped',
     ]);
   });
 });
@@ -243,7 +243,7 @@ describe('limits and guarantees', () => {
       tasks: [own('a', 'A'), own('b', 'B')],
     };
     expect(decide(vip(2), cluster)).toEqual([
-      `${NO_HELP} 1 agent has room only beyond the cpus limit of role web`,
+      `${NO_HELP} 1 node has capacity only beyond the cpus limit of role web`,
     ]);
   });
   test("only tasks of the same tier make room within a tier's limit", () => {
@@ -257,7 +257,7 @@ describe('limits and guarantees', () => {
     const cluster = { agents: [agent('A', 200), agent('B', 1)], roles, tasks: running };
     expect(decide(vip(1), cluster, 2)).toEqual([
       'B: x',
-      `${NO_HELP} 1 agent has free capacity that is guaranteed to role db and 1 agent has too little cpus free`,
+      `${NO_HELP} 1 node has free capacity that is guaranteed to role db and 1 node has too little cpus free`,
     ]);
   });
   test('enough tasks are stopped to leave an unused guarantee its room', () => {

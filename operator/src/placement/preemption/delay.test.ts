@@ -26,9 +26,9 @@ const IN_POOL = roleWith('web', { pools: [{ name: 'a', limits: { cpus: 3000 }, g
 test.each<Partial<ClusterSetting> & { when: string; rescind: string[]; awaitsTasks?: boolean }>([
   { when: 'one of three offers is in the way', offers: ['1', '2', '3'].map((id) => offerOf(id, 1)), rescind: ['3'] },
   { when: 'it must wait for a stopping task anyway', tasks: [task('a', 3, 'A', { deleting: true })], offers: [offerOf('o', 1)], rescind: [], awaitsTasks: true },
-  { when: 'an offer has its reserved room', ...IN_RESERVATION, roles: [limited('web', 2)], rescind: ['o'] },
+  { when: 'an offer has its reserved capacity', ...IN_RESERVATION, roles: [limited('web', 2)], rescind: ['o'] },
   { when: 'that matters to no quota', ...IN_RESERVATION, input: { quota: undefined }, rescind: [] },
-  { when: 'one offer has its room and its quota', offers: [own('here', 3, 'A'), own('there', 1, 'B')], roles: [limited('web', 4)], rescind: ['here'] },
+  { when: 'one offer has its capacity and its quota', offers: [own('here', 3, 'A'), own('there', 1, 'B')], roles: [limited('web', 4)], rescind: ['here'] },
   { when: "an offer has its pool's quota", agents: [poolAgent('A', 4, 'a'), poolAgent('B', 4, 'b')], offers: [own('there', 2, 'B'), own('here', 2, 'A')], roles: [IN_POOL], rescind: ['here'] },
   { when: "no offer counts in its tier's limit", offers: [own('o', 2, 'B')], roles: [roleWith('web', { tierLimits: { production: { cpus: 1000 } } })], rescind: [] },
 ])('a task on A rescinds $rescind if $when', ({ agents = [A, B], tasks = [], rescind, awaitsTasks = false, ...cluster }) => {

@@ -31,11 +31,11 @@ test.each<Partial<ClusterSetting> & { when: string; group?: Partial<TaskGroup>; 
   { when: 'they are a service', group: SERVICE, count: 3, placed: 'ABA', input: { cluster: undefined }, visits: 2 * 4 * 2 },
   { when: 'that would leave a GPU unused', group: SERVICE, seen: gpusOn('A'), count: 3, placed: 'BBA' },
   { when: 'it has also failed there', group: SERVICE, seen: { ...gpusOn('A'), ...failuresOn({ A: 2 }) }, count: 3, placed: 'BBA' },
-  { when: 'it prefers one of two agents with GPUs', agents: [A, B, C], group: { ...SERVICE, ...preferring('hostname', 'A') }, seen: gpusOn('A', 'C'), count: 5, placed: 'ABABC' },
-  { when: 'reserved room is enough', agents: RESERVED, count: 1, placed: 'B', visits: 0 },
+  { when: 'it prefers one of two nodes with GPUs', agents: [A, B, C], group: { ...SERVICE, ...preferring('hostname', 'A') }, seen: gpusOn('A', 'C'), count: 5, placed: 'ABABC' },
+  { when: 'reserved capacity is enough', agents: RESERVED, count: 1, placed: 'B', visits: 0 },
   { when: 'it is not', agents: RESERVED, count: 4, placed: 'BBCB' },
-  { when: 'a service has reserved room', agents: RESERVED, group: SERVICE, count: 2, placed: 'BC' },
-  { when: 'they prefer an agent without any', agents: RESERVED, group: preferring('hostname', 'A'), count: 2, placed: 'AA' },
+  { when: 'a service has reserved capacity', agents: RESERVED, group: SERVICE, count: 2, placed: 'BC' },
+  { when: 'they prefer a node without any', agents: RESERVED, group: preferring('hostname', 'A'), count: 2, placed: 'AA' },
   { when: 'they are a service with GPUs', agents: WITH_GPUS, group: { ...SERVICE, resources: { gpus: 1000 } }, count: 4, placed: 'AAAB' },
   { when: 'they must spread, and one zone is full', agents: [cpuAgent('A', 1, { zone: 'x' }), cpuAgent('C', 4, { zone: 'y' })], group: spreadOver('zone'), count: 4, placed: 'ACC', visits: 4 * (2 + 1) },
 ])('$count tasks take the free room of $placed if $when', ({ agents = [A, B], group, count, placed, visits, ...cluster }) => {
@@ -53,9 +53,9 @@ const poolOfTwo = (name: string, ids: string, order = 0) =>
 test.each<Partial<ClusterSetting> & { when: string; order?: number; group?: Partial<TaskGroup>; first: string }>([
   { when: 'they differ only in name', first: 'AB' },
   { when: 'one has a lower order', order: -1, first: 'CD' },
-  { when: 'the first agent of one is preferred', group: preferring('hostname', 'C'), first: 'CD' },
-  { when: 'its last agent is', group: preferring('hostname', 'D'), first: 'CD' },
-  { when: 'the gang has failed on one agent', seen: failuresOn({ A: 1 }), first: 'CD' },
+  { when: 'the first node of one is preferred', group: preferring('hostname', 'C'), first: 'CD' },
+  { when: 'its last node is', group: preferring('hostname', 'D'), first: 'CD' },
+  { when: 'the gang has failed on one node', seen: failuresOn({ A: 1 }), first: 'CD' },
   { when: 'it has failed more often in the other pool', seen: failuresOn({ A: 1, D: 2 }), first: 'AB' },
 ])('of two pools, that of $first comes first if $when', ({ order, group, first, ...cluster }) => {
   const domains = [poolOfTwo('a', 'AB'), poolOfTwo('b', 'CD', order)];

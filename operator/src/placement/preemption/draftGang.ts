@@ -193,7 +193,7 @@ function whyNoGang({ tasks, whole }: Wanted, blocked: NoPlan | undefined, lack: 
   const pool = whole?.batches?.[0]?.group.gang?.parts ? 'pool per part' : 'pool';
   const bounds = [whole?.choosesPool ? pool : [], whole?.topologyKey ?? []].flat();
   const where = bounds.length === 0 ? '' : ` within one ${bounds.join(' and one ')}`;
-  const why = `the gang waits until there is room and quota for ${instances}${where}${lack}`;
+  const why = `the gang waits until there is enough capacity and quota for ${instances}${where}${lack}`;
   return blocked === undefined
     ? { kind: 'waiting', why }
     : { kind: 'blocked', why: `${why}; ${blocked.why}` };

@@ -60,13 +60,13 @@ const WITH_REPLICA = [
 test.each<Row>([
   { when: 'the gang is small', tasks: MIXED, among: 200, drafts: 'A: a0, B: b0' },
   { when: 'it is large', tasks: MIXED, among: 201, drafts: 'A: a0, A: a1' },
-  { when: 'one agent has the most places', ...onlyOnZ('ABCD', 1), drafts: 'Z: z, Z:' },
+  { when: 'one node has the most places', ...onlyOnZ('ABCD', 1), drafts: 'Z: z, Z:' },
   { when: 'three others seem to have more', ...onlyOnZ('ABC', 3), drafts: 'Z: z, Z:' },
   { when: 'four do', ...onlyOnZ('ABCD', 3), drafts: 'D: D0', noPlan: 'blocked' },
-  { when: 'a large gang begins on the wrong agent', ...onlyOnZ('A', 1), among: 201, drafts: 'A: A0', noPlan: 'blocked' },
-  { when: 'it passes an agent that a budget closes', tasks: [aged('a', 2, 'A', 9), task('z', 4, 'Z')], budgets: [budgetOf('a', 0)], among: 201, drafts: 'Z: z, Z:' },
-  { when: 'all victims make room for one member', tasks: [task('a', 2), task('p', 2, 'B', FIXED)], drafts: '', noPlan: 'noVictims' },
-  { when: 'they make room for none', tasks: [task('p', 4, 'A', FIXED)], drafts: '', noPlan: 'noVictims' },
+  { when: 'a large gang begins on the wrong node', ...onlyOnZ('A', 1), among: 201, drafts: 'A: A0', noPlan: 'blocked' },
+  { when: 'it passes a node that a budget closes', tasks: [aged('a', 2, 'A', 9), task('z', 4, 'Z')], budgets: [budgetOf('a', 0)], among: 201, drafts: 'Z: z, Z:' },
+  { when: 'all victims free capacity for one member', tasks: [task('a', 2), task('p', 2, 'B', FIXED)], drafts: '', noPlan: 'noVictims' },
+  { when: 'they free capacity for none', tasks: [task('p', 4, 'A', FIXED)], drafts: '', noPlan: 'noVictims' },
   { when: 'a large gang finds enough borrowed tasks', tasks: WITH_REPLICA, reclaims: true, among: 201, drafts: 'A: a, B: b' },
   { when: 'it needs the last resort', tasks: WITH_REPLICA, reclaims: true, among: 201, members: 3, drafts: 'A: a, B: b, A: last' },
 ])('members of 2 CPUs get "$drafts" if $when', ({ among = 0, members = 2, reclaims, drafts, noPlan, ...cluster }) => {

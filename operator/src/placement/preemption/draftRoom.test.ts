@@ -65,12 +65,12 @@ const DRAINED = {
 // biome-ignore format: a table
 test.each<Row>([
   { when: 'the spare replica can be a larger one', ...replicas({ A: 2, Z: 4 }), drafts: 'Z: z, Z:' },
-  { when: 'a task has free room before that', ...replicas({ A: 2, Z: 4 }, [cpuAgent('F', 2)]), wanted: { tasks: 3 }, drafts: 'F:, Z: z, Z:' },
+  { when: 'a task has free capacity before that', ...replicas({ A: 2, Z: 4 }, [cpuAgent('F', 2)]), wanted: { tasks: 3 }, drafts: 'F:, Z: z, Z:' },
   { when: 'the third retry finds that replica', ...replicas({ A: 2, B: 2, C: 2, Z: 4 }), drafts: 'Z: z, Z:' },
   { when: 'a fourth would', ...replicas({ A: 2, B: 2, C: 2, D: 2, Z: 4 }), drafts: 'A: a, B: b' },
   { when: 'there is no larger one', ...replicas({ A: 2, B: 2 }), drafts: 'A: a, B: b' },
   { when: 'borrowed tasks are enough', agents: [cpuAgent('A', 2), cpuAgent('Z', 4)], tasks: [task('a', 2), task('z', 4, 'Z')], roles: [FAIR, guaranteed('web', 6)], drafts: 'A: a, Z: z' },
-  { when: 'the free room is too scattered', ...SCATTERED, wanted: { tasks: 1 }, drafts: 'A: a' },
+  { when: 'the free capacity is too scattered', ...SCATTERED, wanted: { tasks: 1 }, drafts: 'A: a' },
   { when: 'that search has no last resort', ...SCATTERED, wanted: { tasks: 1, isLastResort: false }, drafts: '' },
   { when: 'a borrowed task is too young, and an entitled one is not', agents: [cpuAgent('A', 5), cpuAgent('B', 7)], tasks: [task('a', 5, 'A', { createdAtMs: 1000 }), task('b', 7, 'B', { role: 'big', createdAtMs: 400_000 })], demand: 1, wanted: { tasks: 1, ...waited(0, 500) }, drafts: '', changesAt: 700 },
   { when: 'the victims are too young', ...FULL, wanted: waited(0, 100), drafts: '', changesAt: 301 },
@@ -78,7 +78,7 @@ test.each<Row>([
   { when: 'the tasks are a gang', ...DRAINED, group: { ...SERVICE, gang: { minCount: 2 } }, drafts: 'A: a0, A: a1' },
   { when: 'the rate of reclaim allows a gang one victim', ...FULL, wanted: { fairShareVictims: 1, whole: { members: [] } }, drafts: 'A: a0, A: a1' },
   { when: 'the first victim was taken for a guarantee', ...FULL, roles: [FAIR, guaranteed('web', 2)], wanted: { fairShareVictims: 1 }, drafts: 'A: a0, A: a1' },
-  { when: "a gang's last member takes room beyond the share", agents: FULL.agents, tasks: [task('a', 12)], wanted: { tasks: 4, whole: { members: [] } }, drafts: 'A: a, A:, A:, A:' },
+  { when: "a gang's last member takes capacity beyond the share", agents: FULL.agents, tasks: [task('a', 12)], wanted: { tasks: 4, whole: { members: [] } }, drafts: 'A: a, A:, A:, A:' },
 ])('the drafts are "$drafts" if $when', ({ group: more, wanted, demand = 9, drafts, changesAt = Infinity, ...cluster }) => {
   const group = groupOf('web', 2, more);
   const state = sharedState(cluster, [[group, demand]]);

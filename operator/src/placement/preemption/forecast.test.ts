@@ -156,7 +156,7 @@ const GPU_SERVICE = { spread: true, resources: { gpus: 1000 } };
 test.each<[string, Partial<TaskGroup>, string, number[]]>([
   ['a job', {}, 'AA', [0, 0]],
   ['a service', { spread: true }, 'AAB', [2, 1]],
-  ['a service with GPUs on one agent', GPU_SERVICE, 'AA', [1, 0]],
+  ['a service with GPUs on one node', GPU_SERVICE, 'AA', [1, 0]],
   ['a service with GPUs on two', GPU_SERVICE, 'AAB', [0, 0]],
 ])('how much %s would rather avoid each agent', (_what, more, running, crowding) => {
   const forecast = forecastOf({ tasks: running.split('').map((agent, at) => task(`t${at}`, 1, agent, { job: 'vip' })) });
@@ -185,7 +185,7 @@ const inReservation = (name: string) =>
 // biome-ignore format: a table
 test.each<[string, (forecast: Forecast) => unknown, TaskView[], number]>([
   ['it is alone', () => undefined, [], 2],
-  ['another task would take its reserved room', () => undefined, [inReservation('b')], 0],
+  ['another task would take its reserved capacity', () => undefined, [inReservation('b')], 0],
   ['a placed task would', (forecast) => [forecast.toggle(forecast.tasksOn(A.id)[0] as TaskView), forecast.place(GROUP, RESERVED)], [], 0],
 ])('if %s, the end of a task in a reservation is judged by what it frees', (_when, change, others, reserved) => {
   const own = inReservation('a');
@@ -197,8 +197,8 @@ test.each<[string, (forecast: Forecast) => unknown, TaskView[], number]>([
 // biome-ignore format: a table
 test.each<[string, AllocatorAgent, TaskView, boolean]>([
   ['a stopping task has the quota', A, task('a', 2, 'B', { role: 'web', deleting: true }), true],
-  ['a stopping task has the reserved room', RESERVED, { ...inReservation('a'), deleting: true }, true],
-  ['the reserved room is free', RESERVED, STOPPING, false],
+  ['a stopping task has the reserved capacity', RESERVED, { ...inReservation('a'), deleting: true }, true],
+  ['the reserved capacity is free', RESERVED, STOPPING, false],
   ['nothing will end', A, task('a', 2, 'B', { role: 'web' }), false],
 ])('whether a task awaits quota if %s', (_when, agent, running, awaits) => {
   expect(forecastOf({ agents: [agent, B], tasks: [running], roles: [limited('web', 2)] }).awaitsQuota(agent, GROUP)).toBe(awaits);
@@ -217,9 +217,9 @@ function withholding(id: string, more: Partial<AllocatorAgent> = {}): AllocatorA
 
 // biome-ignore format: a table
 test.each<{ when: string; agents: AllocatorAgent[]; placed?: number; withheld: number; reserved: number }>([
-  { when: 'another agent has a reservation', agents: [withholding('A'), reservedAgent('B', 8, 1)], withheld: 2, reserved: 3 },
-  { when: 'that agent is closed', agents: [withholding('A'), { ...reservedAgent('B', 8, 1), backing: 'none' }], withheld: 2, reserved: 2 },
-  { when: 'the agent itself is closed', agents: [withholding('A', { backing: 'none' }), reservedAgent('B', 8, 1)], withheld: 2, reserved: 3 },
+  { when: 'another node has a reservation', agents: [withholding('A'), reservedAgent('B', 8, 1)], withheld: 2, reserved: 3 },
+  { when: 'that node is closed', agents: [withholding('A'), { ...reservedAgent('B', 8, 1), backing: 'none' }], withheld: 2, reserved: 2 },
+  { when: 'the node itself is closed', agents: [withholding('A', { backing: 'none' }), reservedAgent('B', 8, 1)], withheld: 2, reserved: 3 },
   { when: 'a placed task counts on it', agents: [withholding('A')], placed: 1, withheld: 1, reserved: 2 },
 ])('reserved room that has not returned is free if $when', ({ agents, placed = 0, withheld, reserved }) => {
   const [forecast, agent] = [forecastOf({ agents, tasks: [] }), agents[0] as AllocatorAgent];

@@ -50,11 +50,11 @@ function decide({ cpus = 3, group: more, wanted, ...cluster }: Omit<Row, 'when' 
 
 // biome-ignore format: a table
 test.each<Row>([
-  { when: 'the guarantee lacks the room of one lower priority', victims: 'b x' },
+  { when: 'the guarantee lacks the capacity of one lower priority', victims: 'b x' },
   { when: 'it lacks that of both', cpus: 4, victims: 'b x y' },
   { when: 'a larger one is enough without the lowest', tasks: [X, own('y', 2, { priority: 1 }), task('b', 5)], roles: [reclaiming('Guarantee'), guaranteed('web', 5)], cpus: 4, victims: 'b y' },
   { when: 'the one that is in the way also frees the guarantee', agents: TWO, tasks: [own('x', 1, {}, 'B'), Y, task('b', 2), task('p', 5, 'A', FIXED)], victims: 'b y' },
-  { when: 'the lower priority runs on another agent', agents: TWO, tasks: [own('x', 1, {}, 'B'), task('b', 8)], cpus: 4, victims: 'b x' },
+  { when: 'the lower priority runs on another node', agents: TWO, tasks: [own('x', 1, {}, 'B'), task('b', 8)], cpus: 4, victims: 'b x' },
   { when: 'the task fits into the guarantee beside them', cpus: 2, victims: 'b' },
   { when: 'it exceeds the guarantee', cpus: 5, victims: '' },
   { when: 'only a fair share would cover it', roles: [FAIR], cpus: 4, victims: '' },
@@ -70,7 +70,7 @@ test.each<Row>([
   { when: 'the other role borrows nothing', roles: [...ROLES, guaranteed('batch', 6)], victims: '' },
   { when: 'the task has not waited long enough', wanted: waited(400, 410), victims: '', changesAt: 430 },
   { when: 'the borrower is too young', wanted: waited(0, 100), victims: '', changesAt: 301 },
-  { when: 'its fair share will soon give it room', agents: [cpuAgent('A', 12)], tasks: [X, Y, task('b', 10, 'A', { createdAtMs: 1000 })], roles: [FAIR, guaranteed('web', 4)], wanted: { ...waited(0, 1e9), fairShareVictims: 0 }, victims: '', changesAt: 1e9 + 2 },
+  { when: 'its fair share will soon give it capacity', agents: [cpuAgent('A', 12)], tasks: [X, Y, task('b', 10, 'A', { createdAtMs: 1000 })], roles: [FAIR, guaranteed('web', 4)], wanted: { ...waited(0, 1e9), fairShareVictims: 0 }, victims: '', changesAt: 1e9 + 2 },
   { when: 'the guarantee is in the second pool', agents: [poolAgent('B', 8, 'one', 1), poolAgent('A', 8, 'two', 2)], tasks: [own('w', 1, {}, 'B'), task('p', 7, 'B', FIXED), X, Y, BORROWER], roles: [reclaiming('Guarantee'), roleWith('web', { pools: [{ name: 'two', guarantees: { cpus: 4000 }, limits: {} }] })], victims: 'b x' },
 ])('the victims are "$victims" if $when', ({ victims, changesAt = Infinity, isBlocked = false, ...row }) => {
   const { state, plans, noPlan, changesAtMs } = decide(row);

@@ -24,7 +24,7 @@ const contextOf = (agents: readonly AllocatorAgent[], more: Partial<TaskGroup> =
 // biome-ignore format: a table
 test.each<{ when: string; all?: AllocatorAgent[]; group?: Partial<TaskGroup>; isCleared?: boolean; agents: string; visits: number }>([
   { when: 'only its role differs', group: OTHER_ROLE, agents: 'A', visits: 0 },
-  { when: 'room is withheld for the first role', all: WITHHOLDING, group: OTHER_ROLE, agents: '', visits: 2 },
+  { when: 'capacity is withheld for the first role', all: WITHHOLDING, group: OTHER_ROLE, agents: '', visits: 2 },
   { when: 'it is smaller', group: { resources: { cpus: 1000 } }, agents: 'AB', visits: 2 },
   { when: 'it has a constraint', group: { constraints: [inPools(['gpu'])] }, agents: '', visits: 2 },
   { when: 'it selects nodes', group: withRules({ nodeSelector: { zone: 'y' } }), agents: '', visits: 2 },

@@ -113,7 +113,7 @@ test.each<Case & { all: string; inWeb?: string; inTier?: string; borrowers?: str
 
 // biome-ignore format: a table
 test.each<Case & { visits: number }>([
-  { when: 'it is owed room by all roles', group: ONE_CPU, visits: 20 + MIXED.length },
+  { when: 'it is owed capacity by all roles', group: ONE_CPU, visits: 20 + MIXED.length },
   { when: 'it is owed none', roles: [reclaiming('Never')], visits: 20 + 3 },
   { when: 'it may stop nothing', terms: { stopsNothing: true }, visits: 20 },
   { when: 'it needs no shares', group: FIXED, visits: 0 },
@@ -254,7 +254,7 @@ test.each<Case & { held?: Partial<TaskGroup>; supposed?: Supposed; may: boolean 
   { when: 'the time is unknown', ...SPARE_BURST, may: false },
   { when: 'it is a last replica', held: { jobKey: serviceKey('s'), resources: { cpus: 9000 } }, may: false },
   { when: 'production meets an essential guest within its share', held: HELD_GUEST, group: FIXED, may: false },
-  { when: 'that room saves an essential task of its role', held: HELD_GUEST, group: FIXED, supposed: { savesEssential: true }, may: true },
+  { when: 'that capacity saves an essential task of its role', held: HELD_GUEST, group: FIXED, supposed: { savesEssential: true }, may: true },
   { when: 'there are no shares', held: HELD_GUEST, group: FIXED, input: { books: undefined }, may: true },
   { when: 'a task of a default rank meets a last replica', held: { jobKey: serviceKey('s') }, group: { ...FIXED, isRankedByDefault: true }, may: true },
   { when: 'a budget needs that replica', held: { jobKey: serviceKey('s'), budget: { name: 'pdb', desiredHealthy: 1 } }, group: { ...FIXED, isRankedByDefault: true }, may: false },
@@ -294,7 +294,7 @@ const WITHIN_GUARANTEE = {
 
 // biome-ignore format: a table
 test.each<Case & { is: Partial<ReturnType<typeof hasVictims>> }>([
-  { when: 'one of its pools owes it room', ...POOLS, is: { now: true } },
+  { when: 'one of its pools owes it capacity', ...POOLS, is: { now: true } },
   { when: 'it asks about the other', ...POOLS, terms: { pool: 'a' }, is: {} },
   { when: 'it has not waited long enough there', ...POOLS, terms: waited(0, 10), is: { changesAtMs: 30_000 } },
   { when: 'the rate of reclaim is used up', ...POOLS, terms: { fairShareVictims: 0 }, is: { isPaced: true } },

@@ -119,7 +119,7 @@ const OWN = { role: 'web' };
 
 // biome-ignore format: a table
 test.each<Case & { terms?: Terms; rule?: string; changesAt?: number }>([
-  { when: 'its room is borrowed', rule: 'fair share' },
+  { when: 'its capacity is borrowed', rule: 'fair share' },
   { when: 'reclaim is off', roles: [reclaiming('Never')] },
   { when: 'the taker may not preempt now', terms: { stopsNothing: true } },
   { when: 'the taker has waited for 29 s', terms: at(1000, 1029), changesAt: 1030 },
@@ -192,7 +192,7 @@ test.each<Case & { count?: number; terms?: Partial<Parameters<typeof decidePreem
   { when: 'the rate allows one victim', count: 2, terms: { fairShareVictims: 1 }, victims: 1, rule: 'ReclaimFairShare', why: /would not help/ },
   { when: 'the pass allows one victim', count: 2, terms: { maxVictims: 1 }, victims: 1, rule: 'ReclaimFairShare' },
   { when: 'the pass has no work left', count: 2, terms: { maxVisits: 0 }, victims: 1, rule: 'ReclaimFairShare' },
-  { when: 'the agent is excluded', terms: { agents: new Set('B') }, victims: 0, why: /no agent could run the task/ },
+  { when: 'the node is excluded', terms: { agents: new Set('B') }, victims: 0, why: /no node could run the task/ },
   { when: 'no task waits', count: 0, victims: 0 },
   { when: 'a guarantee takes the last replica', tasks: LAST_REPLICA, roles: [FAIR, guaranteed('web', 3)], victims: 1, rule: 'ReclaimGuarantee' },
   { when: 'a fair share meets the last replica', tasks: LAST_REPLICA, victims: 0, why: /^preemption is blocked by .*, such as a, which is needed for its service to serve; allow their eviction with the label mezzo.dev\/tier=preemptible on namespace apps, or add capacity \(eviction rule "fair share"\)$/ },
@@ -211,13 +211,13 @@ const IN_ROLE = { role: rolePath('batch') };
 
 // biome-ignore format: a table
 test.each<Case & { gatherer?: TaskGroup; startsByMs?: number; isEstablished?: boolean; awaitsOtherRoom?: boolean; may: boolean; goesFirst?: boolean }>([
-  { when: 'it could reclaim the room', may: true },
+  { when: 'it could reclaim the capacity', may: true },
   { when: 'reclaim is off', roles: [reclaiming('Never')], may: false },
   { when: 'it has a guarantee', roles: [reclaiming('Never'), guaranteed('web', 3)], may: true },
   { when: 'both have one', roles: [reclaiming('Never'), guaranteed('web', 3), guaranteed('batch', 12)], tasks: [task('a', 3)], may: false },
   { when: "the gatherer's role borrows a limit that both share", roles: SHARED_LIMIT, group: { role: rolePath('org/a') }, gatherer: groupOf('org/b', 1), tasks: [task('a', 3, { role: 'org/b' }), task('b', 3, { role: 'org/b' })], may: true },
-  { when: 'the room is for a burst against it', bursts: burstOf('batch', ['web'], 6), may: false },
-  { when: 'the room is for a burst against others', bursts: burstOf('batch', ['other'], 6), may: true, goesFirst: false },
+  { when: 'the capacity is for a burst against it', bursts: burstOf('batch', ['web'], 6), may: false },
+  { when: 'the capacity is for a burst against others', bursts: burstOf('batch', ['other'], 6), may: true, goesFirst: false },
   { when: 'it is a peer', group: IN_ROLE, may: false },
   { when: 'it has a higher priority', group: { ...IN_ROLE, priority: 1 }, may: true },
   { when: 'it is an essential peer', group: { ...IN_ROLE, ...SERVICE }, may: true },
@@ -259,7 +259,7 @@ test.each<Case & { held?: Partial<TaskGroup>; hasBurst?: true; endsFirst?: boole
   { when: 'it is production', held: { tier: 'production' }, is: false },
   { when: 'it gets a burst', hasBurst: true, is: false },
   { when: 'it completes a running gang', held: { gang: { minCount: 2 }, jobUid: 'a' }, is: false },
-  { when: 'the other role cannot use the agent', group: { constraints: [{ attribute: 'hostname', operator: 'In', values: ['B'] }] }, is: false },
+  { when: 'the other role cannot use the node', group: { constraints: [{ attribute: 'hostname', operator: 'In', values: ['B'] }] }, is: false },
   { when: 'the other role has its share', tasks: [task('a', 6), task('b', 6, OWN)], is: false },
   { when: 'it may lose that share first', tasks: [task('a', 6), task('b', 6, OWN)], endsFirst: true, is: true },
   { when: 'the other job runs all the tasks that it can', tasks: [task('a', 6), task('b', 1, OWN)], runsAtMost: 1, is: false },

@@ -30,7 +30,7 @@ test.each<Partial<ClusterSetting> & { when: string; tasks: TaskView[]; changes?:
   { when: 'the other is within its guarantee', tasks: [of('y', 3), of('x', 2)], roles: [guaranteed('y', 3)], first: 'x' },
   { when: 'it is beyond its own', tasks: [of('x', 2), of('y', 3)], roles: [guaranteed('y', 2)], first: 'y' },
   { when: 'its guarantee is for GPUs', tasks: [of('x', 2), of('y', 3)], roles: [roleWith('y', { guarantees: { gpus: 1000 } })], first: 'y' },
-  { when: 'it has a larger part of the GPUs of all agents', agents: WITH_GPUS, tasks: [of('x', 9), { ...of('y', 0), resources: { gpus: 1000 } }], first: 'y' },
+  { when: 'it has a larger part of the GPUs of all nodes', agents: WITH_GPUS, tasks: [of('x', 9), { ...of('y', 0), resources: { gpus: 1000 } }], first: 'y' },
   { when: 'the other loses a task', tasks: [of('x', 2), of('y', 3), LOST], changes: [1], first: 'y' },
   { when: 'its task stays after all', tasks: [of('y', 3), of('x', 2), LOST], changes: [1, -1], first: 'x' },
   { when: 'the other has more only in another pool', agents: POOLS, tasks: IN_POOLS, first: 'y', inCluster: 'x' },

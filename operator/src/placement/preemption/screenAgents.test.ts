@@ -31,7 +31,7 @@ const FULL = task('full', 4, 'B');
 
 // biome-ignore format: a table
 test.each<Row>([
-  { when: 'one has just enough room', tasks: [task('a', 2, 'A', FIXED), FULL], is: { first: 'A', rest: 'B' } },
+  { when: 'one has just enough capacity', tasks: [task('a', 2, 'A', FIXED), FULL], is: { first: 'A', rest: 'B' } },
   { when: 'one needs more victims', tasks: [...several('a', 4, 1), FULL], is: { rest: 'BA' } },
   { when: 'both need one', tasks: [task('a', 2), task('p', 2, 'A', FIXED), FULL], is: { rest: 'AB' } },
   { when: 'one runs the larger role', tasks: [task('a', 3, 'A', { role: 'small' }), FULL], is: { rest: 'BA' } },

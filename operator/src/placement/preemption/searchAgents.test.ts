@@ -42,7 +42,7 @@ const IN_ZONE = { label: 'zone' };
 
 // biome-ignore format: a table
 test.each<{ when: string; reach: AgentObstacle['reach']; failures?: number; failed?: AllocatorAgent; next: AllocatorAgent; skips: boolean }>([
-  { when: 'a limit has stopped 8 agents', reach: 'cluster', next: Y, skips: true },
+  { when: 'a limit has stopped 8 nodes', reach: 'cluster', next: Y, skips: true },
   { when: 'it has stopped 7', reach: 'cluster', failures: 7, next: Y, skips: false },
   { when: 'the next is in another pool', reach: 'cluster', next: poolAgent('P', 4, 'gpu'), skips: false },
   { when: 'the next has a taint', reach: 'cluster', next: { ...Y, taints: [{ key: 'gpu', effect: 'NoSchedule' }] }, skips: false },
@@ -101,9 +101,9 @@ const lacking = (counts: Readonly<Record<string, number>>): FailedSearch => ({
 
 // biome-ignore format: a table
 test.each<[string, Record<string, number>[], NoPlan['kind'], RegExp]>([
-  ['no agent was searched', [{}], 'noAgent', /help: no agent could run the task/],
-  ['there are four obstacles', [{ mem: 1, gpus: 2, disk: 1, cpus: 3 }], 'noVictims', /preempt, 3 agents lack cpus and 2 agents lack gpus and 1 agent lacks disk$/],
-  ['two pools have the same obstacle', [{ mem: 2, cpus: 3 }, { mem: 2 }], 'noVictims', /preempt, 4 agents lack mem and 3 agents lack cpus$/],
+  ['no node was searched', [{}], 'noAgent', /help: no node could run the task/],
+  ['there are four obstacles', [{ mem: 1, gpus: 2, disk: 1, cpus: 3 }], 'noVictims', /preempt, 3 nodes lack cpus and 2 nodes lack gpus and 1 node lacks disk$/],
+  ['two pools have the same obstacle', [{ mem: 2, cpus: 3 }, { mem: 2 }], 'noVictims', /preempt, 4 nodes lack mem and 3 nodes lack cpus$/],
 ])('preemption would not help if %s', (_when, searches, kind, why) => {
   expect(explain(searches.map(lacking))).toEqual({ kind, why: expect.stringMatching(why) });
 });

@@ -195,7 +195,7 @@ function whyNoHelp(failures: Failures): NoPlan {
     .map(([, { failure, agents }]) => countedSentence(failure.veto, failure.sentence, agents));
   const why =
     rows.length === 0
-      ? 'no agent could run the task even if all tasks of Mezzo were stopped'
+      ? 'no node could run the task even if all tasks of Mezzo were stopped'
       : `even without the tasks that it may preempt, ${rows.join(' and ')}`;
   return { kind: rows.length === 0 ? 'noAgent' : 'noVictims', why: `${NO_HELP}: ${why}` };
 }

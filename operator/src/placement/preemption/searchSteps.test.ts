@@ -13,7 +13,7 @@ const [A, B, C] = [poolAgent('A', 2, 'a', 1), poolAgent('B', 2, 'b', 2), poolAge
 test.each<{ when: string; all?: AllocatorAgent[]; agents?: AllocatorAgent[]; group?: Partial<TaskGroup>; terms?: Terms; steps: string }>([
   { when: 'there is one pool', all: [A], steps: 'A, A last' },
   { when: 'the caller decides about the last resort', all: [A], terms: { isLastResort: false }, steps: 'A' },
-  { when: 'no agent is possible', agents: [], steps: ', last' },
+  { when: 'no node is possible', agents: [], steps: ', last' },
   { when: 'one of the pools is', agents: [B], steps: 'B b, B b last' },
   { when: 'the task is production', group: FIXED, steps: 'A a free, BC free, A a, BC, A a last, BC last' },
   { when: 'it reclaims', steps: 'A a free, BC free, A a, B b, C c, A a last, B b last, C c last' },

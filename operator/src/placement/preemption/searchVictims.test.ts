@@ -102,7 +102,7 @@ test.each<Search & { when: string; best: string | undefined; greedy?: string }>(
   { when: 'a gang is broken anyway', tasks: [task('a', 2), ...ones('gh', GANG), task('lost', 1, 'B', GANG)], cpus: 2, best: 'g h', greedy: 'a' },
   { when: 'a candidate is no longer one', tasks: ones('abc'), cpus: 2, more: { stillEases: (_, { key }) => key !== 'b' }, best: 'a b', greedy: 'a c' },
   { when: 'a budget allows too few', tasks: several('k', 2, 1), budgets: [budgetOf('k', 1)], cpus: 2, best: undefined },
-  { when: 'another agent does no damage', tasks: ones('a'), cpus: 1, more: { bound: [] }, best: undefined },
+  { when: 'another node does no damage', tasks: ones('a'), cpus: 1, more: { bound: [] }, best: undefined },
   { when: 'the tasks differ in age', tasks: [...ones('a'), ...ones('b', YOUNG), ...ones('c', { createdAtMs: 5 })], cpus: 2, best: 'b c' },
 ])('if $when, the victims are $best', ({ best, greedy = best, ...row }) => {
   expect([search(row).victims, search({ ...row, effort: 0 }).victims]).toEqual([best, greedy]);

@@ -77,18 +77,18 @@ const IN_RESERVATION = {
 
 // biome-ignore format: a table
 test.each<ClusterSetting & { when: string; group?: Partial<TaskGroup>; given: readonly Given[]; drafts: string }>([
-  { when: 'the second victim makes room for both', agents: [cpuAgent('A', 3)], tasks: [task('x', 1), task('y', 2)], given: [['A', 'x'], ['A', 'y']], drafts: 'A: y, A:' },
+  { when: 'the second victim frees capacity for both', agents: [cpuAgent('A', 3)], tasks: [task('x', 1), task('y', 2)], given: [['A', 'x'], ['A', 'y']], drafts: 'A: y, A:' },
   { when: 'one of two victims of a task is needless', agents: [cpuAgent('A', 2), cpuAgent('B', 1)], tasks: [task('x', 1), task('y', 1, 'A', { createdAtMs: 9 })], given: [['A', 'x y'], ['B', '']], drafts: 'A: y, B:' },
-  { when: 'an agent outside the plans has room', agents: ['A', 'B', 'C'].map((id) => cpuAgent(id, 1)), tasks: [task('a', 1), task('b', 1, 'B')], given: [['A', 'a'], ['B', 'b']], drafts: 'A: a, B: b' },
+  { when: 'a node outside the plans has capacity', agents: ['A', 'B', 'C'].map((id) => cpuAgent(id, 1)), tasks: [task('a', 1), task('b', 1, 'B')], given: [['A', 'a'], ['B', 'b']], drafts: 'A: a, B: b' },
   { when: 'a victim opens a whole zone', ...BEHIND_FOE, group: AVOIDS, drafts: 'B: foe, B:' },
   { when: 'a gang must stay in its domain', ...BEHIND_FOE, group: { ...AVOIDS, gang: { minCount: 2, topologyKey: 'block' } }, drafts: 'A: a foe, C: c' },
   { when: "one task's victim is in the zone of the other", ...BEHIND_FOE, agents: BEHIND_FOE.agents.with(1, inZone('B', 0, 'x')), group: AVOIDS, given: [['C', 'c foe'], ['A', 'a']], drafts: 'C: c foe, A: a' },
-  { when: "one task's victim is on the agent of the other", agents: [cpuAgent('A', 1), cpuAgent('B', 1)], tasks: [task('x', 0.5), task('y', 0.5)], given: [['B', 'x'], ['A', 'y']], input: { cluster: undefined }, drafts: 'B: x, A: y' },
-  { when: 'a task in reserved room has freed quota for the other', ...IN_RESERVATION, roles: [limited('web', 2)], drafts: 'R: x, A: y' },
+  { when: "one task's victim is on the node of the other", agents: [cpuAgent('A', 1), cpuAgent('B', 1)], tasks: [task('x', 0.5), task('y', 0.5)], given: [['B', 'x'], ['A', 'y']], input: { cluster: undefined }, drafts: 'B: x, A: y' },
+  { when: 'a task in reserved capacity has freed quota for the other', ...IN_RESERVATION, roles: [limited('web', 2)], drafts: 'R: x, A: y' },
   { when: 'the other has quota without that', ...IN_RESERVATION, roles: [limited('web', 3)], drafts: 'R:, A: y' },
   { when: 'a part without CPUs has freed that quota', agents: [cpuAgent('A', 1), cpuAgent('B', 0)], tasks: OWN, roles: [limited('web', 1)], given: [['B', 'x', { resources: {} }], ['A', 'y']], drafts: 'B: x, A: y' },
   { when: 'only a smaller part fits beside a victim', agents: [cpuAgent('A', 0.5), cpuAgent('B', 1.5)], tasks: [task('a', 0.5), task('b', 1.5, 'B')], given: [['A', 'a', { resources: { cpus: 500 } }], ['B', 'b']], drafts: 'B: b, B:' },
-  { when: '32 full agents come before the one that a victim opens', ...BEHIND_FOE, agents: [...Array.from({ length: 32 }, (_, at) => inZone(`full${at}`, 0, 'z')), ...BEHIND_FOE.agents], group: AVOIDS, drafts: 'B: foe, B:' },
+  { when: '32 full nodes come before the one that a victim opens', ...BEHIND_FOE, agents: [...Array.from({ length: 32 }, (_, at) => inZone(`full${at}`, 0, 'z')), ...BEHIND_FOE.agents], group: AVOIDS, drafts: 'B: foe, B:' },
 ])('tasks of 1 CPU keep "$drafts" if $when', ({ group, given, drafts, ...cluster }) => {
   expect(spare(preemptionState(cluster), waitingGroup({ cpus: 1000 }, group), given).lines).toBe(drafts);
 });

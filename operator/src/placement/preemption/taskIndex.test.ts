@@ -164,10 +164,10 @@ test('a production task could free only the room of lower tiers that stay', () =
 
 // biome-ignore format: a table
 test.each([
-  ['a plain agent', cpuAgent('A', 4), ['/batch 2000', '/web 2000', 'A/ 3000', 'B/ 1000']],
-  ['an agent in a pool', poolAgent('A', 4, 'gpu'), ['/batch 1000', '/web 0', 'A/batch 1000', 'A/web 2000', 'B/ 1000']],
-  ['an agent with a reservation', reservedAgent('A', 4, 1), ['/batch 1000', '/web 0', 'A/batch 1000', 'A/web 2000', 'B/ 1000']],
-  ['a cordoned agent', cpuAgent('A', 4, {}, { schedulable: false }), ['/batch 1000', '/web 0', 'A/batch 1000', 'A/web 2000', 'B/ 1000']],
+  ['a plain node', cpuAgent('A', 4), ['/batch 2000', '/web 2000', 'A/ 3000', 'B/ 1000']],
+  ['a node in a pool', poolAgent('A', 4, 'gpu'), ['/batch 1000', '/web 0', 'A/batch 1000', 'A/web 2000', 'B/ 1000']],
+  ['a node with a reservation', reservedAgent('A', 4, 1), ['/batch 1000', '/web 0', 'A/batch 1000', 'A/web 2000', 'B/ 1000']],
+  ['a cordoned node', cpuAgent('A', 4, {}, { schedulable: false }), ['/batch 1000', '/web 0', 'A/batch 1000', 'A/web 2000', 'B/ 1000']],
 ])('the summary counts each task once for %s and once for its role', (_agent, agent, expected) => {
   const allocations = indexOf([ONE, TWO, FAR]).condensed([agent, cpuAgent('B', 4)]);
   expect(allocations.map((each) => `${each.agent}/${each.role} ${each.resources['cpus'] ?? 0}`).toSorted()).toEqual(expected);

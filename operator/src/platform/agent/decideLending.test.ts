@@ -35,7 +35,7 @@ function conditionIn({ estimate, agoMs = 0, overcommit, borrowedMillis = 0 }: Si
 }
 
 test.each<[string, Situation, string, string]>([
-  ['CPU is idle', { estimate: { cpuMillis: 900 } }, 'IdleCpu', '900m of idle CPU may be lent'],
+  ['CPU is idle', { estimate: { cpuMillis: 900 } }, 'IdleCpu', '900m of idle CPU may be offered'],
   [
     'the Agent allows lending 55 % of the CPU, and memory',
     {
@@ -44,19 +44,19 @@ test.each<[string, Situation, string, string]>([
       borrowedMillis: 500,
     },
     'IdleCpu',
-    '2200m of idle CPU and 1024 MiB of memory may be lent; tasks have borrowed 500m',
+    '2200m of idle CPU and 1024 MiB of memory may be offered; revocable Pods have requested 500m',
   ],
   [
     'owners reclaim their CPU',
     { estimate: { limitedBy: 'ownersNeedCpu' }, borrowedMillis: 500 },
     'OwnersNeedCpu',
-    'owners need their CPU, so the revocable Pods are limited; tasks have borrowed 500m',
+    'owners need their CPU, so the revocable Pods are limited; revocable Pods have requested 500m',
   ],
   [
     'the Agent disables lending',
     { estimate: { cpuMillis: 900 }, overcommit: { enabled: false } },
     'Disabled',
-    'lending is disabled by spec.overcommit',
+    'oversubscription is disabled by spec.overcommit',
   ],
   [
     'the node agent has stopped reporting',
@@ -74,13 +74,13 @@ test.each<[string, Situation, string, string]>([
     'a stored Agent has a reason that is no longer reported',
     { estimate: { limitedBy: 'slack' } },
     'NothingIdle',
-    'the node agent reports no CPU to lend; see its log',
+    'the node agent reports no idle CPU to offer; see its log',
   ],
   [
     'a newer node agent reports an unknown reason',
     { estimate: { limitedBy: 'fullMoon' } },
     'NothingIdle',
-    'the node agent reports no CPU to lend; see its log',
+    'the node agent reports no idle CPU to offer; see its log',
   ],
 ])('the Lending condition gives the reason when %s', (_when, situation, reason, message) => {
   const status = reason === 'IdleCpu' ? 'True' : 'False';

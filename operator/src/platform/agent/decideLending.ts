@@ -36,10 +36,10 @@ export function decideLending(facts: LendingFacts): Lending {
 function conditionOf(facts: LendingFacts, target: Resources): ConditionValue {
   const [cpuMillis, memoryBytes] = [amountOf(target, 'cpus'), amountOf(target, 'mem')];
   const borrowedMillis = amountOf(facts.borrowed, 'cpus');
-  const inUse = borrowedMillis > 0 ? `; tasks have borrowed ${borrowedMillis}m` : '';
+  const inUse = borrowedMillis > 0 ? `; revocable Pods have requested ${borrowedMillis}m` : '';
   if (cpuMillis > 0) {
     const memory = memoryBytes > 0 ? ` and ${Math.floor(memoryBytes / 2 ** 20)} MiB of memory` : '';
-    const message = `${cpuMillis}m of idle CPU${memory} may be lent${inUse}`;
+    const message = `${cpuMillis}m of idle CPU${memory} may be offered${inUse}`;
     return { type: 'Lending', status: 'True', reason: 'IdleCpu', message };
   }
   const reason = refusalOf(facts);

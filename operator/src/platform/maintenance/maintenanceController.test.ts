@@ -91,7 +91,7 @@ describe('a drain', () => {
   test('evicts no ready instance of a job at minAvailable, and reports what it is waiting for', async () => {
     shop(2);
     open();
-    const remains = '1 agent(s) accept no new tasks; 1 task(s) remain; ';
+    const remains = '1 node(s) accept no new tasks; 1 task(s) remain; ';
     const message = async (): Promise<string | undefined> => {
       const [ready] = (await reconcile()).status?.conditions ?? [];
       expect(ready).toMatchObject({ type: 'Ready', status: 'False', reason: 'WaitingForJobs' });
@@ -102,7 +102,7 @@ describe('a drain', () => {
     );
     expect(await message()).toBe(
       `${remains}ServiceJob/apps/shop cannot lose an instance (spec.sla.minAvailable) and cannot start an extra instance ` +
-        '(spec.update.maxSurge, spec.strictNumbers, spec.volumeClaimTemplates, or a single-agent volume): add instances, or set ' +
+        '(spec.update.maxSurge, spec.strictNumbers, spec.volumeClaimTemplates, or a single-node volume): add instances, or set ' +
         'spec.deadlineSeconds or slaPolicy: Ignore on this window',
     );
     expect(goingAway()).toEqual([]);
@@ -210,7 +210,7 @@ describe('the Ready condition', () => {
       expect(await ready()).toMatchObject({
         status: 'False',
         reason: 'AgentNotFound',
-        message: `spec.agents names unknown agents: node-22; correct or remove them. The other 1 agent(s) ${rest}`,
+        message: `spec.agents names unknown nodes: node-22; correct or remove them. The other 1 node(s) ${rest}`,
       });
     },
   );
@@ -228,7 +228,7 @@ describe('the Ready condition', () => {
     expect(await ready()).toMatchObject({
       status: 'True',
       message:
-        'no task is left on 1 agent(s); 1 other Pod(s) still run there: shop/web on node-1; kubectl drain moves them',
+        'no task is left on 1 node(s); 1 other Pod(s) still run there: shop/web on node-1; kubectl drain moves them',
     });
     expect((await reconcile()).status?.agents).toEqual([
       { name: 'node-1', state: 'Drained', tasksLeft: 0, otherPods: 1 },
@@ -262,7 +262,7 @@ describe('the Ready condition', () => {
     await reconcile();
     await clock.advance(60_000);
     const message =
-      'the window is over; 2 agent(s) accept tasks again; 2 task(s) were never moved: 1 on node-1, 1 on node-2';
+      'the window is over; 2 node(s) accept tasks again; 2 task(s) were never moved: 1 on node-1, 1 on node-2';
     expect(await ready()).toMatchObject({ status: 'False', reason: 'EndedUndrained', message });
     expect(events.lines).toContain(`w: Warning EndedUndrained: ${message}`);
     all.api.delete(PODS, { name: 'shop-0-0', namespace: 'apps' });

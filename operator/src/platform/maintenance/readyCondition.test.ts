@@ -7,6 +7,6 @@ test('a freeze speaks of all Pods, also on a node that has no task of a Mezzo jo
   const nothing = { unknown: [], waitsFor: [], blocked: [], stopping: [], others: [] };
   const agents = [{ name: 'node-1', tasksLeft: 0 }];
   expect(readyCondition(window, { phase: 'Active', agents, ...nothing }).message).toBe(
-    '1 agent(s) accept no new tasks; the Pods there keep running',
+    '1 node(s) accept no new tasks; the Pods there keep running',
   );
 });

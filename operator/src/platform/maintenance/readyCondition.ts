@@ -33,7 +33,7 @@ export function readyCondition(
     reason,
     message,
   });
-  const count = `${agents.length} agent(s)`;
+  const count = `${agents.length} node(s)`;
   const busy = agents.filter((agent) => agent.tasksLeft > 0);
   const left = busy.reduce((total, agent) => total + agent.tasksLeft, 0);
   const isDrain = spec.mode !== 'Freeze';
@@ -51,10 +51,10 @@ export function readyCondition(
     return ready(
       'False',
       'AgentNotFound',
-      `spec.agents names unknown agents: ${formatNames(unknown)}; correct or remove them. ` +
+      `spec.agents names unknown nodes: ${formatNames(unknown)}; correct or remove them. ` +
         `The other ${count} ${phase === 'Scheduled' ? `enter maintenance at ${spec.start}` : `accept no new tasks; ${left} task(s) remain`}`,
     );
-  if (agents.length === 0) return ready('False', 'NoAgents', 'spec.selector matches no agent');
+  if (agents.length === 0) return ready('False', 'NoAgents', 'spec.selector matches no node');
   if (phase === 'Scheduled') return ready('False', 'Scheduled', `starts at ${spec.start}`);
   if (!isDrain)
     return ready('True', 'Frozen', `${count} accept no new tasks; the Pods there keep running`);

@@ -6,21 +6,21 @@ type Status = ServiceJobObject['status'];
 
 const KEY = 'ServiceJob/apps/shop';
 const SPEC = { role: 'web', instances: 2, sla: { minAvailable: 2 } };
-const PENDING = { instances: 1, summary: 'all agents are full' };
+const PENDING = { instances: 1, summary: 'all nodes are full' };
 const UPDATE = { targetHash: 'hash-2', startedAt: '2026-01-01T00:00:00Z', updatedInstances: 0 };
 
 test.each<[string, NonNullable<Status>, Omit<WaitingJob, 'key'>]>([
   ['has no extra instance', { numbers: '0-1' }, { remedy: 'None' }],
   ['is starting an extra instance', { numbers: '0-2' }, { remedy: 'Extra' }],
   [
-    'has no room for an extra instance',
+    'has no capacity for an extra instance',
     { numbers: '0-2', pending: PENDING },
     { remedy: 'Room', why: PENDING.summary },
   ],
   ['waits for one of its own instances', { numbers: '0-1', pending: PENDING }, { remedy: 'None' }],
   ['is updated', { update: { ...UPDATE, state: 'ROLLING_BACK' } }, { remedy: 'Update' }],
   [
-    'is updated, and finds no room for the extra instance',
+    'is updated, and finds no capacity for the extra instance',
     { numbers: '0-2', pending: PENDING, update: { ...UPDATE, state: 'ROLLING_FORWARD' } },
     { remedy: 'Room', why: PENDING.summary },
   ],
@@ -37,7 +37,7 @@ test.each<[string, Partial<ServiceJobObject['spec']>, WaitingJob['remedy']]>([
   ['is about to start an extra instance', {}, 'Extra'],
   ['allows no extra instance', { update: { maxSurge: 0 } }, 'None'],
   ['needs strict instance numbers', { strictNumbers: true }, 'None'],
-  ['has one instance per agent', { perAgent: true }, 'Agents'],
+  ['has one instance per node', { perAgent: true }, 'Agents'],
   ['can lose an instance once all are ready', { sla: { minAvailable: 1 } }, 'Others'],
 ])(
   'chooses the remedy for a job that has not reacted to the drain yet and %s',
@@ -56,6 +56,6 @@ test('jobs that need user action are listed before other jobs', () => {
     { key: 'e', remedy: 'Others' },
   ]);
   expect(text).toMatch(
-    /^c cannot lose an instance .*; an extra instance of b must start first and is pending: all agents are full; e can lose an instance only when .*; an extra instance of a, d must start first$/,
+    /^c cannot lose an instance .*; an extra instance of b must start first and is pending: all nodes are full; e can lose an instance only when .*; an extra instance of a, d must start first$/,
   );
 });

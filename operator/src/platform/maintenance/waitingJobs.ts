@@ -65,7 +65,7 @@ export function describeWaiting(jobs: readonly WaitingJob[]): string {
       'None',
       (names) =>
         `${names} cannot lose an instance (spec.sla.minAvailable) and cannot start an extra instance (spec.update.maxSurge, ` +
-        'spec.strictNumbers, spec.volumeClaimTemplates, or a single-agent volume): add instances, or set spec.deadlineSeconds or slaPolicy: Ignore on this window',
+        'spec.strictNumbers, spec.volumeClaimTemplates, or a single-node volume): add instances, or set spec.deadlineSeconds or slaPolicy: Ignore on this window',
     ),
     ...part(
       'Agents',
@@ -86,7 +86,7 @@ export function describeWaiting(jobs: readonly WaitingJob[]): string {
       'State',
       (names) =>
         `${names} can lose an instance only when all others are ready (spec.volumeClaimTemplates), and an instance ` +
-        'with a local volume starts only when its agent is back: drain one agent per window, or set spec.sla.minAvailable',
+        'with a local volume starts only when its node is back: drain one node per window, or set spec.sla.minAvailable',
     ),
     ...part('Extra', (names) => `an extra instance of ${names} must start first`),
     ...part('Update', (names) => `an update moves the instances of ${names}`),

@@ -83,7 +83,7 @@ export class PastUseController implements Controller {
     if (saved === undefined) {
       const fault = text === undefined ? 'is missing, empty or forbidden' : 'is damaged';
       if (text !== undefined || world.roles.list().some(({ status }) => status?.pastUse))
-        this.#warn('PastUseLost', `${fault}, so past use is counted anew from now`);
+        this.#warn('PastUseLost', `${fault}, so usage history is counted anew from now`);
       return;
     }
     const levels = saved.levels.filter(({ parent }) => halfLives.has(parent));
@@ -180,7 +180,7 @@ export class PastUseController implements Controller {
       if (!isKubeError(error, 'forbidden')) throw error;
       this.#warn(
         'PastUseNotSaved',
-        `cannot be written, so a restart loses past use: ${error.message}`,
+        `cannot be written, so a restart loses usage history: ${error.message}`,
       );
       return { kind: 'requeueAfter', delayMs: SAVE_MS.max, restMs: SAVE_MS.max };
     }
@@ -198,7 +198,10 @@ export class PastUseController implements Controller {
         return (await kube.get<SavedMap>(CONFIG_MAPS, key)).data?.levels;
       } catch (error) {
         if (isKubeError(error, 'notFound', 'forbidden')) break;
-        log.warn('past use cannot be read yet; retrying', { ...key, error: errorMessage(error) });
+        log.warn('usage history cannot be read yet; retrying', {
+          ...key,
+          error: errorMessage(error),
+        });
         await sleep(clock, RETRY_MS);
       }
     return undefined;

@@ -79,7 +79,7 @@ function aboveCapacity(edit: QuotaEdit, use: ClusterUse): string | undefined {
     if (sum <= has) return undefined;
     return (
       `guarantees.${name} of all roles, for the cluster and in pools, add up to ${format(name, sum)} including this quota, but ` +
-      `the live agents have only ${format(name, has)}; lower guarantees by ${format(name, sum - has)}, add agents, or set spec.force`
+      `the live nodes have only ${format(name, has)}; lower guarantees by ${format(name, sum - has)}, add nodes, or set spec.force`
     );
   });
 }

@@ -25,7 +25,7 @@ export function decidePoolNames(
   const hint =
     others.length === 0
       ? ''
-      : `; if that is misspelt, the nearest with agents: ${others.join(', ')}`;
-  const message = `the quota is in effect, but no live agent is in pool ${empty.join(' or ')}${hint}`;
+      : `; if that is misspelt, the nearest with nodes: ${others.join(', ')}`;
+  const message = `the quota is in effect, but no live node is in pool ${empty.join(' or ')}${hint}`;
   return { type: 'Ready', status: 'True', reason: 'PoolEmpty', message };
 }

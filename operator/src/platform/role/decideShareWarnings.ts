@@ -171,7 +171,7 @@ function guaranteeOccupiedIn(scope: Scope, path: string): ConditionValue | undef
 type Cause = Pick<ConditionValue, 'reason' | 'message'>;
 
 function productionCauses(roles: readonly string[]): readonly Cause[] {
-  const message = `production tasks of ${nameRoles(roles)} hold the room and are never reclaimed, so move them to tier preemptible, scale them down or add agents`;
+  const message = `production tasks of ${nameRoles(roles)} hold the capacity and are never reclaimed, so move them to tier preemptible, scale them down or add nodes`;
   return roles.length === 0 ? [] : [{ reason: 'HeldByProduction', message }];
 }
 
@@ -184,7 +184,7 @@ function borrowerCauses(
   const byLevel = Map.groupBy(borrowers.toSorted(), (role) => commonAncestor(path, role));
   return Array.from(byLevel, ([parent, roles]): Cause => {
     const sharing = sharingAt(book.roles, parent);
-    const holders = `preemptible tasks of ${nameRoles(roles)} hold the room`;
+    const holders = `preemptible tasks of ${nameRoles(roles)} hold the capacity`;
     return sharing.reclaim === 'Never'
       ? {
           reason: 'ReclaimOff',

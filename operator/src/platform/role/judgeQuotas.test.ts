@@ -105,8 +105,8 @@ describe('a guarantee', () => {
       { quotas: { eng: { guarantees: '6' }, ops: { guarantees: '4', holds: 'same' } } },
       {
         eng:
-          'GuaranteesAboveCapacity: guarantees.cpus of all roles add up to 10 including this quota, but the live agents have only 8; lower ' +
-          'guarantees by 2, add agents, or set spec.force',
+          'GuaranteesAboveCapacity: guarantees.cpus of all roles add up to 10 including this quota, but the live nodes have only 8; lower ' +
+          'guarantees by 2, add nodes, or set spec.force',
       },
     ],
     [

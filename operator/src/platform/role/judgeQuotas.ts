@@ -243,8 +243,8 @@ function guaranteesAboveCapacity(
     const [sum, has] = [amountOf(all, name), amountOf(capacity, name)];
     if (sum <= has || guarantee <= amountOf(former.guarantees, name)) return undefined;
     return (
-      `guarantees.${name} of all roles add up to ${format(name, sum)} including this quota, but the live agents have only ${format(name, has)}; ` +
-      `lower guarantees by ${format(name, sum - has)}, add agents, or set spec.force`
+      `guarantees.${name} of all roles add up to ${format(name, sum)} including this quota, but the live nodes have only ${format(name, has)}; ` +
+      `lower guarantees by ${format(name, sum - has)}, add nodes, or set spec.force`
     );
   });
 }

@@ -108,12 +108,12 @@ test.each<[string, readonly Edit[], string]>([
     'BelowGuaranteesOfChildren: limits.gpus 15 is below the 16',
   ],
   [
-    "a cluster guarantee must leave room for others' guarantees in pools",
+    "a cluster guarantee must leave capacity for others' guarantees in pools",
     [inPools('a', ...BOTH), ['b', { guarantees: gpus(49) }]],
     'for the cluster and in pools, add up to 65',
   ],
   [
-    "guarantees in pools must leave room for others' cluster guarantees",
+    "guarantees in pools must leave capacity for others' cluster guarantees",
     [['b', { guarantees: gpus(49) }], inPools('a', ...BOTH)],
     'for the cluster and in pools, add up to 65',
   ],
@@ -135,9 +135,9 @@ test.each<[string, readonly Edit[], string]>([
   ['a Pool with byLabel needs a value', [inPools('a', limit('gpu', 8))], 'a name such as gpu/T4'],
   ['another Pool takes no value', [inPools('a', limit('h100/x', 8))], 'so write h100'],
   [
-    'a value that no agent has is reported',
+    'a value that no node has is reported',
     [inPools('a', guarantee('gpu/t4', 8))],
-    'Ready=True PoolEmpty: the quota is in effect, but no live agent is in pool gpu/t4; if that is misspelt, the nearest with agents: gpu/T4',
+    'Ready=True PoolEmpty: the quota is in effect, but no live node is in pool gpu/t4; if that is misspelt, the nearest with nodes: gpu/T4',
   ],
 ])('%s', async (_sentence, edits, expected) => {
   expect((await statusAfter(...edits)).said).toContain(expected);

@@ -287,6 +287,6 @@ function aboveCapacity(own: Resources, all: Resources, capacity: Resources): rea
     .sort()
     .map(
       (name) =>
-        `${name}: guarantees of all roles add up to ${formatQuantity(name, amountOf(all, name))}, ${formatQuantity(name, amountOf(missing, name))} more than the live agents have`,
+        `${name}: guarantees of all roles add up to ${formatQuantity(name, amountOf(all, name))}, ${formatQuantity(name, amountOf(missing, name))} more than the live nodes have`,
     );
 }

@@ -276,7 +276,7 @@ describe('a Quota', () => {
           status: 'False',
           reason: 'GuaranteesAboveCapacity',
           message:
-            'guarantees.cpus of all roles add up to 10 including this quota, but the live agents have only 8; lower guarantees by 2, add agents, ' +
+            'guarantees.cpus of all roles add up to 10 including this quota, but the live nodes have only 8; lower guarantees by 2, add nodes, ' +
             'or set spec.force. Until then the quota has no effect.',
         },
         { type: 'Reconciling' },
@@ -292,7 +292,7 @@ describe('a Quota', () => {
       {
         type: 'OverCommitted',
         status: 'True',
-        message: 'cpus: guarantees of all roles add up to 10, 2 more than the live agents have',
+        message: 'cpus: guarantees of all roles add up to 10, 2 more than the live nodes have',
       },
       { type: 'Ready', status: 'True' },
     ]);

@@ -3,7 +3,7 @@ import { decideStatusDelay, decideWaitDelay } from './decideStatusDelay.ts';
 
 const UPDATE = { state: 'ROLLING_FORWARD', updatedInstances: 1, replaced: '1' };
 const SINCE = '2026-01-01T00:00:00Z';
-const WAITS = { pending: { since: SINCE, summary: 'no room' } };
+const WAITS = { pending: { since: SINCE, summary: 'no capacity' } };
 const running = (count: number, desired = 2) => ({ counts: { desired, running: count } });
 const updating = (change = {}) => ({ update: { ...UPDATE, ...change } });
 const READY = { conditions: [{ type: 'Ready', status: 'True', reason: 'AllInstancesRunning' }] };
@@ -28,12 +28,12 @@ test.each<[string, string | undefined, object, object]>([
   ['a rollback', 'record', updating(), updating({ state: 'ROLLING_BACK' })],
   ['a failed instance of an update', 'record', updating(), updating({ failed: '1' })],
   ['a failed instance', 'record', {}, { failed: '0' }],
-  ['the end of a wait for room', 'record', WAITS, {}],
+  ['the end of a wait for capacity', 'record', WAITS, {}],
   ['a finished instance', 'news', {}, { finished: '0' }],
   ['the last task of a failed job', 'news', { result: 'Failed', ...running(1) }, running(0)],
   ['a warning', 'news', READY, unready('InstancesFailing')],
   ['the end of a warning', 'news', unready('InstancesFailing'), unready('InstancesStarting')],
-  ['the start of a wait for room', 'state', {}, WAITS],
+  ['the start of a wait for capacity', 'state', {}, WAITS],
   ['ceasing to be ready', 'state', READY, unready('InstancesStarting')],
   ['a start after a stop', 'state', unready('InstancesStopping'), unready('InstancesStarting')],
   ['the running count', 'state', running(0), running(1)],
@@ -85,14 +85,13 @@ function report(summary: string, { check = 'Insufficient:cpus', agents = 1, posi
 }
 
 const LIMIT = 'role team-1 is at its limit: cpus limit 8, consumed 8; raise the Quota';
-const FULL =
-  'none of 3 agents fits; 3 agents have too little cpus (nearest: a, which lacks 1 cpus)';
+const FULL = 'none of 3 nodes fits; 3 nodes have too little cpus (nearest: a, which lacks 1 cpus)';
 
 test.each<[string, string, string, ReturnType<typeof report>]>([
   ['the consumed quota', 'figures', LIMIT, report(LIMIT.replace('consumed 8', 'consumed 7500m'))],
   ['the position', 'figures', LIMIT, report(LIMIT, { position: 2 })],
   ['the nearest node', 'figures', FULL, report(FULL.replace(': a', ': b'), { agents: 2 })],
-  ['the time of a count', 'figures', FULL, report(`${FULL}; the agents were counted at ${SINCE}`)],
+  ['the time of a count', 'figures', FULL, report(`${FULL}; the nodes were counted at ${SINCE}`)],
   ['a further remark', 'remarks', LIMIT, report(`${LIMIT}; a budget protects the victims`)],
   ['the failed check behind a limit', 'remarks', LIMIT, report(LIMIT, { check: 'Taint' })],
   ['the role with the limit', 'state', LIMIT, report(LIMIT.replace('team-1', 'team-2'))],

@@ -149,7 +149,7 @@ const stateOf = ({ conditions = [] }: Status, ignored: readonly string[]): strin
  * Matches what changes in the reason for a wait whenever a Pod starts or ends: numbers that are no
  * part of a name, the nearest node, and the time of the count.
  */
-const FIGURES = /(?<![\w/.-])\d[\w.:-]*| \(nearest: [^)]*\)|; the agents were counted at [^;]*/g;
+const FIGURES = /(?<![\w/.-])\d[\w.:-]*| \(nearest: [^)]*\)|; the nodes were counted at [^;]*/g;
 
 /** Returns the status without the figures of its pending report. Other messages stay whole. */
 function wordsOf(status: Status) {

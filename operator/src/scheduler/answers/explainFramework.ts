@@ -46,11 +46,12 @@ interface Subject extends Sources {
 const MAX_EXPLAINED = 5;
 
 const IN_TIME = `within ${ANSWER_WAIT_MS / 1000} s`;
-const HAS_ROOM = 'there is room for such a task, which starts when the framework accepts an offer';
+const HAS_ROOM =
+  'there is capacity for such a task, which starts when the framework accepts an offer';
 const PASSED_OVER = `the framework did not use a fitting offer ${IN_TIME}, so other work may rescind its offers: accept the next one in time, or remove the tasks from the REQUEST`;
-const LEFT_UNUSED = `it recently declined offered room or did not use it ${IN_TIME}, so other work may rescind offers up to that size: call REVIVE when there is new work`;
+const LEFT_UNUSED = `it recently declined offered capacity or did not use it ${IN_TIME}, so other work may rescind offers up to that size: call REVIVE when there is new work`;
 const NO_TIER =
-  'tasks of lower tiers could make room, but the Framework has no spec.tier: set it to production to preempt them';
+  'tasks of lower tiers could free capacity, but the Framework has no spec.tier: set it to production to preempt them';
 const NOTHING_WAITS = 'its REQUEST lists no waiting task';
 
 /**
@@ -174,10 +175,10 @@ function describeAssumed(subject: Subject, role: RolePath, line: WaitingLine | u
     return [
       adviseTaskSize(lastTask),
       hasSearched(backOff) &&
-        'it left room of that size unused twice, so no more is made until it launches a task or calls REVIVE',
+        'it left capacity of that size unused twice, so no more is freed until it launches a task or calls REVIVE',
     ];
   const unused = hasSearched(backOff)
-    ? 'it left room of its spec.taskSize unused twice, so no more is made until it launches a task, calls REVIVE or gets another spec.taskSize'
+    ? 'it left capacity of its spec.taskSize unused twice, so no more is freed until it launches a task, calls REVIVE or gets another spec.taskSize'
     : hasLeftRoomUnused(subject, role)
       ? 'it recently left an offer unused in which spec.taskSize fits, so Mezzo assumes no such task until that is five minutes or refuse_seconds ago'
       : 'Mezzo assumes its next task of spec.taskSize a few seconds after its last launch';
@@ -200,7 +201,7 @@ function describeBackOff(demand: FrameworkDemand, role: RolePath): string | unde
   if (pausedUntilMs === undefined) return undefined;
   const until = isoTime(pausedUntilMs);
   const advice = until === backOff?.until ? 'REVIVE shortens' : 'its REVIVE has shortened';
-  return `no room is made for it until ${until}, because it left room unused: ${advice} this back-off`;
+  return `no capacity is freed for it until ${until}, because it left capacity unused: ${advice} this back-off`;
 }
 
 function describePace({ frameworks, demand }: Subject, { group, tasks }: WaitingLine) {
@@ -208,7 +209,7 @@ function describePace({ frameworks, demand }: Subject, { group, tasks }: Waiting
   const served = new Set(open.map(({ instance }) => instance));
   const { maxOpen } = demand.held;
   return open.length >= maxOpen && tasks.some(({ instance }) => !served.has(instance))
-    ? `room is made for ${countOf(maxOpen, 'task')} at a time, and for more as the framework launches them`
+    ? `capacity is freed for ${countOf(maxOpen, 'task')} at a time, and for more as the framework launches them`
     : undefined;
 }
 

@@ -8,8 +8,8 @@ import { decideReplaceable } from '../../placement/decideReplaceable.ts';
 import { roomForUpdate } from './roomForUpdate.ts';
 
 test.each([
-  ['of the same size reads only its own agent', 1000, [1]],
-  ['that grows reads all agents, once', 2000, [3]],
+  ['of the same size reads only its own node', 1000, [1]],
+  ['that grows reads all nodes, once', 2000, [3]],
 ])('while an earlier successor needs room, one %s', (_, cpus, expected) => {
   const all = new OperatorWorld(new FakeClock());
   const { world } = all;

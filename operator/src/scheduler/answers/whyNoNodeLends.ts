@@ -29,7 +29,7 @@ const refusalsOf = memoize((agents: readonly AgentObject[]): readonly Refusal[] 
   return alike.slice(0, 1).map(({ node, reason, message }) => {
     const others = alike.length > 1 ? ` and ${alike.length - 1} more` : '';
     return {
-      message: `no node lends idle CPU: on ${node}${others}, ${message}`,
+      message: `no node offers idle CPU: on ${node}${others}, ${message}`,
       isUnreported: UNREPORTED.includes(reason),
     };
   });

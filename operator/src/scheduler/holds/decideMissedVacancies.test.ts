@@ -21,7 +21,7 @@ test.each<Partial<WaitingService> & { when: string; limit?: number; held: string
   { when: 'the limit allows one Pod', waiting: [A, B], limit: 1, held: 'a new 1 on large' },
   { when: 'a Pod lists its pools', waiting: [waiting('a', 90, { guest: { pools: ['small'] } })], held: 'a new 1 on small' },
   { when: 'a Pod selects its nodes', waiting: [waiting('a', 90, { spec: { nodeSelector: { size: 'small' } } })], held: 'a new 1 on small' },
-  { when: 'a larger Pod has room', waiting: [waiting('a', 90, { cpus: 2 })], held: 'a new 2 on large' },
+  { when: 'a larger Pod has capacity', waiting: [waiting('a', 90, { cpus: 2 })], held: 'a new 2 on large' },
   { when: 'a larger Pod has none', waiting: [waiting('a', 90, { cpus: 3 })], held: 'a old 1 on large' },
 ])('if the operator stopped at 100 s and $when, it holds: $held', ({ limit = 9, held, ...service }) => {
   const agents = [agentWith('small', { cpus: 1500 }), agentWith('large', { cpus: 2000 })];

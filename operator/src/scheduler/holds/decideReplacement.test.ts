@@ -116,11 +116,11 @@ const ROWS: Readonly<Record<ReplacementEvent['kind'], readonly [Row, ...Row[]]>>
     { name: 'the vacancy has expired', event: at(61_000), to: EXPIRED },
   ],
   roomChecked: [
-    { name: 'there is room', event: checked(false), to: SAME },
-    { name: 'a job has no room', of: JOB, event: checked(true), to: SAME, sets: LAPSED },
-    { name: 'a replica has no room', event: checked(true), to: { ...SAME, unusable: 'over' }, sets: LAPSED },
-    { name: 'a presumed replica has no room', of: { cause: 'presumed' }, event: checked(true), to: { ...all('over'), stopping: 'same' }, sets: LAPSED },
-    { name: 'a member has no room', of: MEMBER, event: checked(true), to: { ...all('over'), stopping: 'same' }, sets: LAPSED },
+    { name: 'there is capacity', event: checked(false), to: SAME },
+    { name: 'a job has no capacity', of: JOB, event: checked(true), to: SAME, sets: LAPSED },
+    { name: 'a replica has no capacity', event: checked(true), to: { ...SAME, unusable: 'over' }, sets: LAPSED },
+    { name: 'a presumed replica has no capacity', of: { cause: 'presumed' }, event: checked(true), to: { ...all('over'), stopping: 'same' }, sets: LAPSED },
+    { name: 'a member has no capacity', of: MEMBER, event: checked(true), to: { ...all('over'), stopping: 'same' }, sets: LAPSED },
   ],
   startFailed: [
     { name: 'a replica cannot start', event: startFailed, to: SAME, sets: LEFT },

@@ -35,24 +35,28 @@ interface Row {
 
 test.each<Row>([
   { name: 'is usable if the pass allows it and no victim runs', expected: ['usable', 3_000, 1] },
-  { name: 'keeps its room while it waits', verdict: 'waiting', expected: ['waiting', 3_000, 1] },
   {
-    name: 'leaves out the resources and the Pod slot of a victim on its agent',
+    name: 'keeps its capacity while it waits',
+    verdict: 'waiting',
+    expected: ['waiting', 3_000, 1],
+  },
+  {
+    name: 'leaves out the resources and the Pod slot of a victim on its node',
     request: { victims: [victimOn('node-1')] },
     expected: ['waiting', 1_000, 0],
   },
   {
-    name: 'waits for a victim on another agent, and keeps all its room',
+    name: 'waits for a victim on another node, and keeps all its capacity',
     request: { victims: [victimOn('node-2')] },
     expected: ['waiting', 3_000, 1],
   },
   {
-    name: 'takes no Pod slot while gathered room is too small',
+    name: 'takes no Pod slot while gathered capacity is too small',
     request: { purpose: PURPOSES.gathered, needs: { cpus: 4_000 } },
     expected: ['waiting', 3_000, 0],
   },
   {
-    name: 'takes a Pod slot once gathered room is usable',
+    name: 'takes a Pod slot once gathered capacity is usable',
     request: { purpose: PURPOSES.gathered },
     expected: ['usable', 3_000, 1],
   },

@@ -8,11 +8,11 @@ import type { Obstacles } from './obstacles.ts';
 import { OBSTACLES, type Obstacle } from './obstacleTable.ts';
 
 const AWAITED = {
-  agents: 'an agent that suits them',
+  agents: 'a node that suits them',
   limit: 'quota under a limit',
-  room: 'free room',
-  rule: 'an agent where they conflict with no other Pod',
-  guarantee: 'room that the quotas let them use',
+  room: 'free capacity',
+  rule: 'a node where they conflict with no other Pod',
+  guarantee: 'capacity that the quotas let them use',
 } as const satisfies Record<Obstacle, string>;
 
 /** A reason names an obstacle for this long after the head of the backlog last met it. */

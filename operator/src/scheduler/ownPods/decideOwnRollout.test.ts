@@ -43,7 +43,7 @@ test.each<Partial<Parameters<typeof decideOwnRollout>[0]> & { when: string; resu
   { when: 'the Pod is no operator', predecessors: [old('a', 'ready', { isImageProven: false, pod: own('a', 'ready', {}, 'console') })], result: 'from a, keep 0' },
   { when: 'the update starts no extra Pod', set: setOf(3, 1, 1) },
   { when: 'the other ReplicaSet is no older', set: setOf(2) },
-  { when: 'the room is too small', predecessors: [old('a', 'ready', { room: { cpus: 999 } })] },
+  { when: 'the capacity is too small', predecessors: [old('a', 'ready', { room: { cpus: 999 } })] },
   { when: 'the node has a taint', predecessors: [old('a', 'ready', { node: { metadata: { name: 'n' }, spec: { taints: [{ key: 'k', effect: 'NoSchedule' }] } } })] },
   { when: 'the node lacks a label', pod: waiting({ nodeSelector: { a: 'b' } }) },
   { when: 'the Pod has a new affinity', pod: waiting({ affinity: { podAffinity: TERMS } }) },

@@ -93,7 +93,7 @@ function whyItStays({ pod, set, successors }: Facts, from: Predecessor): string 
   if (successor !== undefined)
     return `the new operator ${successor.metadata.name} is not ready; if that lasts, read its events and log, and correct the release or roll back`;
   if (desiredOf(set) > 1)
-    return 'one operator has already stopped, and no new one has got its room; if that lasts, add a node';
+    return 'one operator has already stopped, and no new one has got its capacity; if that lasts, add a node';
   const { namespace, name } = from.set.metadata;
   return (
     `it is the only one, and the image ${imageOf(pod)} has not run on ${from.node.metadata.name} for ten seconds yet; ` +

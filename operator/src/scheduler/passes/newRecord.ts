@@ -27,7 +27,7 @@ const isForPredecessor = ({ phase, instance }: Preemption, task: PendingTask): b
   task.gatedUid !== undefined && phase === 'Abandoned' && instance === task.instance;
 
 const deedOf = ({ length }: readonly unknown[]): string =>
-  length === 0 ? 'holds room' : `evicts ${length} task(s)`;
+  length === 0 ? 'reserves capacity' : `evicts ${length} task(s)`;
 
 export function withoutVictims(record: Preemption, spared: readonly TaskView[]): Preemption {
   const victims = record.victims.filter(({ pod }) => spared.every(({ key }) => key !== pod));
@@ -55,7 +55,7 @@ export function newRecord(
     ? forecast.leaving()
     : [...victims, ...forecast.leavingFrom(agent.id)];
   const evictedAtMs = nowMs + Math.max(0, ...victims.map((victim) => warningMsOf(rule, victim)));
-  const where = victims.every((victim) => victim.agent === agent.id) ? 'on' : 'to make room on';
+  const where = victims.every((victim) => victim.agent === agent.id) ? 'on' : 'to free capacity on';
   return {
     id: `${podName}.${Math.max(0, ...attempts) + 1}`,
     phase: 'Intended',

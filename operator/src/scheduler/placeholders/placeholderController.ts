@@ -218,7 +218,7 @@ export class PlaceholderController implements Controller {
         // A long wait is no fault in a cluster of a fixed size.
         settings.isManagedOnly ? 'Normal' : 'Warning',
         'NodesOverdue',
-        `placeholder Pods have asked for room for ${ASKING_MINUTES} minutes and no task has started, so other work under the same limits may ask first; if the cluster has a node autoscaler, see its answer with ${describeCommand(key, settings)}`,
+        `placeholder Pods have asked for capacity for ${ASKING_MINUTES} minutes and no task has started, so other work under the same limits may ask first; if the cluster has a node autoscaler, see its answer with ${describeCommand(key, settings)}`,
       );
   }
 

@@ -72,7 +72,7 @@ export class PlaceholderWriter {
       type: 'PodScheduled',
       status: 'False',
       reason: 'Unschedulable',
-      message: `this Pod never runs; it asks a node autoscaler for room for ${ownerKeyOf(pod)}`,
+      message: `this Pod never runs; it asks a node autoscaler for capacity for ${ownerKeyOf(pod)}`,
       lastTransitionTime: isoTime(clock.nowMs()),
     };
     if (!this.#pods.has(pod.metadata.name)) await this.#create(pod);

@@ -37,15 +37,15 @@ test.each<Row>([
   { when: 'its hold there has the quota', role: inReserved(999), heldIn: ['reserved'], wait: FIRST },
   { when: 'that limit is too low for its gang', role: inReserved(1999), group: { gang: { minCount: 2, choosesPool: true } }, wait: 'spot for 30 s, before dear' },
   { when: 'its gang may span pools', role: inReserved(1999), group: { gang: { minCount: 2 } }, wait: FIRST },
-  { when: 'it can start only in reserved room', role: { limits: { cpus: 999 } }, mayUseReservations: true },
-  { when: 'it could use other room too', mayUseReservations: true, wait: FIRST },
-  { when: 'room is held in a later pool', heldIn: ['spot'], wait: 'spot for 90 s, before dear' },
+  { when: 'it can start only in reserved capacity', role: { limits: { cpus: 999 } }, mayUseReservations: true },
+  { when: 'it could use other capacity too', mayUseReservations: true, wait: FIRST },
+  { when: 'capacity is reserved in a later pool', heldIn: ['spot'], wait: 'spot for 90 s, before dear' },
   { when: 'the nodes of the first pool do not suit it', choices: [[{ ...RESERVED, hasFit: false, hasNodesSinceMs: 5000 }], [SPOT]] },
   { when: 'those nodes came during its wait', choices: [[{ ...RESERVED, hasFit: false, hasNodesSinceMs: 5001 }], [SPOT]], wait: 'reserved for 60 s, before spot' },
   { when: 'another pool of the same Pool has shown that', choices: [[poolChoice('gpu/a', 60, { hasFit: false }), poolChoice('gpu/b', 60, WITHOUT_NODES)], [SPOT]] },
   { when: 'it cannot use a new node', choices: [[{ ...RESERVED, ...WITHOUT_NODES }], [SPOT]], group: { tier: 'revocable' } },
   { when: 'no later pool suits it', choices: [[RESERVED], [{ ...SPOT, hasFit: false }]] },
-  { when: 'it belongs to one agent', group: { constraints: [{ attribute: 'hostname', operator: 'In', values: ['n'], perAgent: true }] } },
+  { when: 'it belongs to one node', group: { constraints: [{ attribute: 'hostname', operator: 'In', values: ['n'], perAgent: true }] } },
 ])('if $when, a task waits for: $wait', ({ waited = 0, choices = [[RESERVED], [SPOT], [DEAR]], group, role, heldIn = [], mayUseReservations = false, wait }) => {
   const consumption = quotaUseOf({ agents: [], roles: [roleWith('web', role)], allocations: [], frameworks: [], filters: [] }, []);
   const facts = { choices, consumption, mayUseReservations, sinceMs: 5000, nowMs: 5000 + waited * 1000, heldIn };

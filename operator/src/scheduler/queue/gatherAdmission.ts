@@ -97,7 +97,7 @@ const noRoom = (
   what: string,
 ): LaunchFailure => ({
   reason: 'QuotaExceeded',
-  message: `${entry} of ResourceQuota ${quota} in namespace ${object.metadata.namespace} leaves no room for ${what}; raise the ResourceQuota, or run fewer Pods there`,
+  message: `${entry} of ResourceQuota ${quota} in namespace ${object.metadata.namespace} leaves too little for ${what}; raise the ResourceQuota, or run fewer Pods there`,
 });
 
 const podOf = ({ priorityClasses }: AdmissionSources, workload: Workload, demand: Demand): Pod =>

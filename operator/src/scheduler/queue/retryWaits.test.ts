@@ -11,13 +11,13 @@ test.each<[RetryWait['state'], boolean]>([
   'a new leader reads from the report of a retry in state %s that it has passed room: %s',
   (state, expected) => {
     const note = describeRetryWait({ avoided: [], untilMs: 0, state });
-    expect(showsPassedRoom(withSummary(`none of 2 agents fits; ${note}`))).toBe(expected);
+    expect(showsPassedRoom(withSummary(`none of 2 nodes fits; ${note}`))).toBe(expected);
   },
 );
 
 test('the words stay the same, because an operator of another release may have stored them', () => {
   const stored =
-    'the retry waits for an agent on which the job has not failed, until 2026-01-01T01:00:00Z at the latest, and evicts nothing meanwhile';
+    'the retry waits for a node on which the job has not failed, until 2026-01-01T01:00:00Z at the latest, and evicts nothing meanwhile';
   expect(showsPassedRoom(withSummary(stored))).toBe(true);
 });
 

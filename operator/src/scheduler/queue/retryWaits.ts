@@ -183,7 +183,7 @@ const mayWait = ({ group }: Demand['task']): boolean =>
 
 const ONLY_FREE_ROOM = {
   takesOnlyFreeRoom: true,
-  neverPreempts: 'a retry evicts nothing in order to avoid an agent',
+  neverPreempts: 'a retry evicts nothing in order to avoid a node',
 } as const;
 
 const narrowed = memoize((_group: TaskGroup) => new Map<string, TaskGroup>());

@@ -59,7 +59,7 @@ const ROWS: readonly Row[] = [
     next: { phase: 'Abandoned', message: 'instance 0 is no longer needed' },
   },
   {
-    sentence: 'completes when the instance was placed, even late and on another agent',
+    sentence: 'completes when the instance was placed, even late and on another node',
     facts: { placedOn: 'node-2', isNeeded: false, nowMs: HOLD_END_MS + 1_000 },
     next: { phase: 'Completed', message: 'instance 0 was placed on node-2' },
   },
@@ -84,7 +84,7 @@ const OFFERED_AGAIN = 'the capacity is offered to all roles again';
 // biome-ignore format: a table
 test.each<Partial<StepFacts<typeof RUNNING>> & { when: string; preemptor?: string; message?: string }>([
   { when: 'a framework leaves the offer unused', preemptor: 'Framework/apps/f', isUnused: true, message: `a task of the framework was not launched on the offer for node-1; ${OFFERED_AGAIN}` },
-  { when: 'its hold has ended', preemptor: 'PodSet/apps/s', hasHoldEnded: true, message: 'a Pod has used or lost its held room' },
+  { when: 'its hold has ended', preemptor: 'PodSet/apps/s', hasHoldEnded: true, message: 'a Pod has used or lost its reserved capacity' },
   { when: 'the cause of that is known', hasHoldEnded: true, whyHoldEnded: 'was too slow', message: 'instance 0 was too slow' },
   { when: 'its update has changed', isWithdrawn: true, message: 'instance 0 keeps running, because its update was stopped or changed' },
   { when: 'a new leader finds it after 3 s', isInherited: true, nowMs: START_MS + 3_000 },

@@ -66,7 +66,7 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
     );
   if (!isNeeded) return finish('Abandoned', 'is no longer needed');
   if (facts.hasHoldEnded)
-    return finish('Abandoned', facts.whyHoldEnded ?? 'has used or lost its held room');
+    return finish('Abandoned', facts.whyHoldEnded ?? 'has used or lost its reserved capacity');
   if (facts.isWithdrawn)
     return finish('Abandoned', 'keeps running, because its update was stopped or changed');
   if (isInherited === true && isAged(record, nowMs))

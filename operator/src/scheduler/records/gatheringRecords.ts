@@ -58,12 +58,11 @@ const MAX_NAMED_AGENTS = 3;
 /** Describes the gathered room, for pending reports and events. */
 export function describeGathering({ phase, places, startsBy }: Gathering): string {
   const all = [...new Set(places.map(({ agent }) => agent))];
-  const agents =
-    shortList(all, MAX_NAMED_AGENTS) + (all.length > MAX_NAMED_AGENTS ? ' agents' : '');
-  if (phase === 'Starting') return `room for the gang is held on ${agents}`;
+  const agents = shortList(all, MAX_NAMED_AGENTS) + (all.length > MAX_NAMED_AGENTS ? ' nodes' : '');
+  if (phase === 'Starting') return `capacity for the gang is reserved on ${agents}`;
   const when =
     startsBy === undefined
       ? ''
       : `, for a start by ${startsBy} at the latest unless more important work takes it`;
-  return `room is being gathered on ${agents} as other tasks end${when}`;
+  return `capacity is being reserved on ${agents} as other tasks end${when}`;
 }

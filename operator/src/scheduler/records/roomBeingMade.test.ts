@@ -10,7 +10,7 @@ test('reports the number of tasks being preempted, and their agents', () => {
     roomBeingMade([{ ...times, phase: 'Held', agent: 'node-1', victims: [victim] }]),
   ).toBeUndefined();
   expect(roomBeingMade([{ ...times, phase: 'Intended', agent: 'node-1', victims: [victim] }])).toBe(
-    '1 task is being stopped to make room on node-1',
+    '1 task is being stopped to free capacity on node-1',
   );
   expect(
     roomBeingMade([
@@ -18,5 +18,5 @@ test('reports the number of tasks being preempted, and their agents', () => {
       { ...times, phase: 'Intended', agent: 'node-2', victims: [victim] },
       { ...times, phase: 'Completed', agent: 'node-3', victims: [victim] },
     ]),
-  ).toBe('3 tasks are being stopped to make room on node-1, node-2');
+  ).toBe('3 tasks are being stopped to free capacity on node-1, node-2');
 });

@@ -83,7 +83,7 @@ test.each([
   [CPU, 'revoked: shop/web-0 lacks 1500m of the CPU it requested'],
   [
     { ...CPU, wantedMillis: 0 },
-    'revoked: borrowed CPU has been limited for too long, because shop/web-0 waits for CPU',
+    'revoked: its CPU has been limited for too long, because shop/web-0 waits for CPU',
   ],
   [MEMORY, 'revoked: the node has only 300 MiB of memory left'],
 ])('gives the reason for the eviction: %j', (need, why) => {

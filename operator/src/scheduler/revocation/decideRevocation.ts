@@ -93,5 +93,5 @@ function whyOf(need: RevocationNeed): string {
   const owner = need.owner ?? 'another Pod';
   return need.wantedMillis > 0
     ? `revoked: ${owner} lacks ${need.wantedMillis}m of the CPU it requested`
-    : `revoked: borrowed CPU has been limited for too long, because ${owner} waits for CPU`;
+    : `revoked: its CPU has been limited for too long, because ${owner} waits for CPU`;
 }

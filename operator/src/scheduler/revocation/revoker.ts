@@ -211,7 +211,7 @@ export class Revoker {
     const { world, workloads, recorder } = this.#options;
     const limit = new Budgets(world.budgets.list(), new Map()).limitOf(pod);
     const cause = limit?.left === 0 ? limit.cause : refusalCause(pod, refusal);
-    const note = `the eviction of borrower ${key} from ${agent}, which lacks ${LACKS[lack].words}, is blocked ${cause}`;
+    const note = `the eviction of revocable Pod ${key} from ${agent}, which lacks ${LACKS[lack].words}, is blocked ${cause}`;
     const job = pod.guest || jobKey === undefined ? undefined : workloads.get(jobKey)?.object;
     recorder.event(job ?? pod, 'Warning', 'RevocationBlocked', note);
     return note;

@@ -21,7 +21,7 @@ test.each([
     '12.5%',
   ],
   [
-    'ignores resources that no agent has',
+    'ignores resources that no node has',
     'eng',
     [{ role: 'eng', resources: { 'example.com/gone': 1000 } }],
     '0.0%',

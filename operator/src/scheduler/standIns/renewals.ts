@@ -36,7 +36,7 @@ export class Renewals {
     const due = standIns
       .filter((pod) => dueMsOf(pod) <= nowMs)
       .sort((left, right) => dueMsOf(left) - dueMsOf(right));
-    const status = { message: `Mezzo still held this room at ${isoTime(clock.nowMs())}` };
+    const status = { message: `Mezzo still reserved this capacity at ${isoTime(clock.nowMs())}` };
     const write = async (pod: Pod): Promise<void> => {
       this.#dueMs.set(pod.metadata.name, nowMs + RENEW_MS);
       await kube

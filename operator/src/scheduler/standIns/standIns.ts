@@ -167,9 +167,12 @@ export class StandIns implements Controller, HandOver {
         sleep(clock, CHECK_MS, wait.signal).then(attempt),
       );
     const timeout = sleep(clock, MAX_PROTECT_MS, wait.signal).then(() =>
-      log.warn('a stand-in is late, so Pods outside Mezzo may take the room of a replaced task', {
-        pod: old.key,
-      }),
+      log.warn(
+        'a blocking Pod is late, so Pods outside Mezzo may take the capacity of a replaced task',
+        {
+          pod: old.key,
+        },
+      ),
     );
     await Promise.race([attempt(), timeout]);
     wait.abort();
@@ -313,9 +316,12 @@ export class StandIns implements Controller, HandOver {
       .catch((error: unknown) => {
         if (!isKubeError(error, 'forbidden', 'invalid', 'notFound', 'undecided')) throw error;
         this.#retryAtMs = clock.monotonicMs() + RETRY_MS;
-        log.warn('a stand-in was refused, so Pods outside Mezzo may take the room of victims', {
-          error: errorMessage(error),
-        });
+        log.warn(
+          'a blocking Pod was refused, so Pods outside Mezzo may take the capacity of victims',
+          {
+            error: errorMessage(error),
+          },
+        );
       });
   }
 

@@ -188,7 +188,7 @@ const lost: Ending = (pod) => ending('LOST', relayed(podReasonOf(pod).reason) ??
 /** A lost container is a failure only if the Pod also reports a reason of its own. */
 const vanished: Ending = (pod) =>
   pod.status?.reason === undefined
-    ? { state: 'LOST', reason: CONTAINER_UNKNOWN, message: 'its agent lost track of it' }
+    ? { state: 'LOST', reason: CONTAINER_UNKNOWN, message: 'its node lost track of it' }
     : failed(pod);
 
 /**
@@ -201,7 +201,7 @@ const failed: Ending = (pod) =>
         state: 'KILLED',
         reason: 'CpuLimited',
         message:
-          'its health check failed while its borrowed CPU was throttled in favour of the Pods that own that CPU',
+          'its health check failed while its CPU was throttled in favour of the Pods that own that CPU',
       }
     : ending('FAILED', relayed(pod.status?.reason ?? exitOf(pod)?.reason) ?? 'Error', pod);
 

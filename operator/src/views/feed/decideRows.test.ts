@@ -52,7 +52,7 @@ test.each<[FeedTable, string, object]>([
   ['jobs', 'a ServiceJob', serviceJobRow({ metadata, spec }, SUMS)],
   ['jobs', 'an AdhocJob', adhocJobRow({ metadata, spec }, SUMS)],
   ['jobs', 'a CronJob', cronJobRow({ metadata, spec: cronSpec }, SUMS)],
-  ['agents', 'an agent', agentIn({})],
+  ['agents', 'a node', agentIn({})],
   [
     'offers',
     'an offer',

@@ -28,7 +28,7 @@ import { REVOCABLE_CPU } from '../../tasks/taskView.ts';
 import type { FeedRun } from './feedRun.ts';
 
 const TASK = { name: 'shop-0-0', namespace: 'apps' };
-const LONG_REASON = `${'no agent fits; '.repeat(30)}the role has its share`;
+const LONG_REASON = `${'no node fits; '.repeat(30)}the role has its share`;
 const HELD = { cpus: 1000, mem: 64 * 2 ** 20 };
 /** The allocation loop runs at least this often. */
 const LOOP_MS = 7_000;

@@ -92,7 +92,7 @@ test('no task starts while a volume is being provisioned for an agent, even if n
     claim: { ...made, metadata: { name: 'data', annotations } },
   }).busy;
   expect(busy).toMatch(
-    /data waits for its volume, which storage class local is provisioning for agent node-1/,
+    /data waits for its volume, which storage class local is provisioning for node node-1/,
   );
 });
 

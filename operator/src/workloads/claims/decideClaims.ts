@@ -121,8 +121,8 @@ function whyNotMade({ name, claim, storageClass }: ClaimUse): string | undefined
   const agent = claim?.metadata.annotations?.['volume.kubernetes.io/selected-node'];
   if (agent === undefined) return undefined;
   return (
-    `PersistentVolumeClaim ${name} waits for its volume, which storage class ${storageClass?.metadata.name} is provisioning for agent ${agent}; ` +
-    `kubectl describe pvc ${name} shows why it is delayed. To use another agent, delete the claim and create it again`
+    `PersistentVolumeClaim ${name} waits for its volume, which storage class ${storageClass?.metadata.name} is provisioning for node ${agent}; ` +
+    `kubectl describe pvc ${name} shows why it is delayed. To use another node, delete the claim and create it again`
   );
 }
 

@@ -148,7 +148,7 @@ test('starts no new task when no device is free, but allows a task to replace an
 
 test('reports a template error if no agent has the requested devices, and does not kill waiting tasks', () => {
   expect(judge(template(exactly('nic', 2)))).toMatchObject({
-    fault: expect.stringMatching(/^no agent has the devices that ResourceClaimTemplate asked/),
+    fault: expect.stringMatching(/^no node has the devices that ResourceClaimTemplate asked/),
     exceptWaiting: true,
   });
 });

@@ -80,7 +80,7 @@ export function decideDevices(facts: DeviceFacts): ClaimsVerdict {
     ...(able.length > 0
       ? {}
       : {
-          fault: `no agent has the devices that ${what} asks for; list the available devices with kubectl get resourceslices${tainted}`,
+          fault: `no node has the devices that ${what} asks for; list the available devices with kubectl get resourceslices${tainted}`,
         }),
     // A device driver offers no devices while it restarts, so do not kill the tasks that are
     // already waiting.
@@ -120,6 +120,6 @@ function busyWith({ name, shared, waiting }: RequestedDevices): string | undefin
 const whyNoneFree = (what: string, most: number, tainted: string): string | undefined =>
   most > 0
     ? undefined
-    : `no devices are free for ${what}; stop the Pods that use them, or add agents with such devices${tainted}`;
+    : `no devices are free for ${what}; stop the Pods that use them, or add nodes with such devices${tainted}`;
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, value) => all + value, 0);

@@ -108,7 +108,7 @@ const POD_SHAPES: Readonly<Record<string, Shape>> = {
   "a task's labels and annotations, for the other role": ({ task }) => ({
     metadata: { labels: task.metadata.labels, annotations: { 'mezzo.dev/role-path': OTHER } },
   }),
-  "a released Pod's record": ({ released }) => ({
+  "an admitted Pod's record": ({ released }) => ({
     metadata: {
       labels: { ...PREEMPTIBLE, 'mezzo.dev/admitted': 'true' },
       annotations: { 'mezzo.dev/admitted-as': forgedRecord(released.metadata.uid) },
@@ -245,7 +245,7 @@ const FIELD_MOVES: readonly Move[] = [
         name,
         frameworkSpec({ spec: podSpec({ nodeName: task.spec.nodeName }) }),
       ),
-    refusal: 'Mezzo chooses the agent',
+    refusal: 'Mezzo chooses the node',
   },
   {
     title: 'changes the role of her job',

@@ -41,7 +41,7 @@ export function podGroupTests(cluster: () => OperatorCluster): void {
     },
   );
 
-  testFrom(37)('the members that have room start while another keeps its gate', async () => {
+  testFrom(37)('the members that have capacity start while another keeps its gate', async () => {
     await stage.create(podGroup('wide', 2));
     const job = indexedJob(memberOf('wide'), 4);
     const filler = await stage.create(deployment(podTemplate('before', IN_SHOP), 3));

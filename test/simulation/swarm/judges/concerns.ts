@@ -23,7 +23,7 @@ export interface Attempt {
 const RULES_OF_PODS = /[aA]ffinity|topologySpread|constraint on/;
 const QUOTAS = /limit|guarantee/;
 /** New work can take the room of a preemption, of a gang, or of a moved task. */
-const LOST_ROOM = /lost (their room|its held room|its place)/;
+const LOST_ROOM = /lost (their capacity|its reserved capacity|its place)/;
 
 const nameOf = ({ owner }: Attempt): string => recordedJobOf(owner) ?? owner.metadata.name;
 
@@ -64,7 +64,7 @@ export function hasEventFor(run: Run, attempt: Attempt, sinceMs: number): boolea
   return (
     events.some(({ event }) => concerns(event)) ||
     RULES_OF_PODS.test(message) ||
-    message.includes('room has come free') ||
+    message.includes('capacity has come free') ||
     findDisturbance(books, { atMs: events[0]?.atMs ?? 0, ranks, pods, nodes }) !== undefined
   );
 }

@@ -222,8 +222,8 @@ function judgeOutcome(
       ({ node, placed }) => node === agent && (placed?.atMs ?? 0) >= sinceMs,
     ),
     'more important work takes the room':
-      message?.includes('leaves its room to') ||
-      (message?.includes('lost its held room') &&
+      message?.includes('leaves its capacity to') ||
+      (message?.includes('lost its reserved capacity') &&
         (rule.startsWith('Reclaim') || (rule === 'Move' && tierOf(owner) !== 'production')) &&
         workloads(facts)
           .flatMap(recordsOf)
@@ -235,7 +235,7 @@ function judgeOutcome(
               other.rule === 'TierAboveVictims',
           )),
     'a new production Pod takes the free room of another member':
-      message?.includes('have lost their room') &&
+      message?.includes('have lost their capacity') &&
       tierOf(owner) !== 'production' &&
       hasLostToNewcomer(facts, gangNodes.get(owner.metadata.uid) ?? [], firstMs),
     'a budget protects another victim': message?.includes('cannot be evicted'),

@@ -43,5 +43,5 @@ validations:
   - expression: >-
       !{{ $widens }} || variables.mayAdmit
     reason: Forbidden
-    message: Mezzo has released this Pod without a node, so its size and tolerations cannot change until it has one; replace the Pod instead
+    message: Mezzo has admitted this Pod without a node, so its size and tolerations cannot change until it has one; replace the Pod instead
 {{- end -}}

@@ -71,7 +71,7 @@ validations:
   - expression: >-
       variables.freesStandIn || {{ include "mezzo.isInScope" . }}
     reason: Forbidden
-    message: Mezzo may not release Pods in its own namespace, in kube-* namespaces or outside the chart value operator.watchNamespaces
+    message: Mezzo may not admit Pods in its own namespace, in kube-* namespaces or outside the chart value operator.watchNamespaces
   - expression: variables.isTracking || oldObject.spec.?nodeName.orValue('') == ''
     reason: Forbidden
     message: Mezzo may change the Pod of another controller only while it has no node
@@ -90,7 +90,7 @@ validations:
   - expression: >-
       {{- include "mezzo.guests.keepsMetadata" (list "variables.ownMetadata" "variables.ownLabels" "variables.ownAnnotations") | nindent 6 }}
     reason: Forbidden
-    message: in the metadata of another controller's Pod, Mezzo may only record the release
+    message: in the metadata of another controller's Pod, Mezzo may only record the admission
   - expression: >-
       !variables.isStatus || {{ $onlyNominates }}
     reason: Forbidden

@@ -41,7 +41,7 @@ export function agentViewRoutes(context: RouteContext): Router {
       sendError(
         response,
         403,
-        `The token does not belong to the agent on node '${viewRequest.node}'`,
+        `The token does not belong to the node agent on node '${viewRequest.node}'`,
       );
       return;
     }

@@ -193,7 +193,7 @@ describe('reservations', () => {
       refusal: {
         kind: 'conflict',
         message: expect.stringMatching(
-          /'node-1': reservation anywhere applies to several agents.*kubectl edit mres anywhere/,
+          /'node-1': reservation anywhere applies to several nodes.*kubectl edit mres anywhere/,
         ),
       },
     });

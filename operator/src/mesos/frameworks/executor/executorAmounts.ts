@@ -190,7 +190,10 @@ export function resizeStateOf(pod: Pod): ResizeState {
     (condition) => condition.type === 'PodResizePending' && condition.status === 'True',
   );
   if (pending?.reason === 'Infeasible')
-    return { kind: 'refused', message: pending.message ?? 'the node has no room for the resize' };
+    return {
+      kind: 'refused',
+      message: pending.message ?? 'the node has too little capacity for the resize',
+    };
   return pending === undefined && hasKubeletSeen(pod) ? { kind: 'done' } : { kind: 'waiting' };
 }
 

@@ -232,7 +232,7 @@ export class Executors {
     if (this.#timers.has(uid)) return;
     const giveUp = (): void => {
       this.#timers.delete(uid);
-      this.#dropUnsent(entry.pod, 'the kubelet did not make room for the task in time');
+      this.#dropUnsent(entry.pod, 'the kubelet did not free capacity for the task in time');
     };
     this.#timers.set(uid, this.#options.clock.setTimer(RESIZE_LIMIT_MS, giveUp));
   }

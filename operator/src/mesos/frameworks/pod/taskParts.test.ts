@@ -281,7 +281,7 @@ describe('URIs', () => {
 
   test.each([
     ['a file of the host', { value: 'file:///etc/passwd' }, /uris\[0\]\.value: 'file:'/],
-    ['a path of the host', { value: '/etc/passwd' }, /copying files of the agent's host/],
+    ['a path of the host', { value: '/etc/passwd' }, /copying files of the node's host/],
     ['hdfs', { value: 'hdfs://a/b' }, /'hdfs:' is not supported/],
     [
       'an output file outside the sandbox',

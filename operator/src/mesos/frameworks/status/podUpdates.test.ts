@@ -136,7 +136,7 @@ describe('how a task ended', () => {
       'Deadline',
     ],
     [
-      'evicted since its agent had no memory left',
+      'evicted since its node had no memory left',
       { phase: 'Failed', reason: 'Evicted', message: 'The node was low on resource: memory. ' },
       'TASK_GONE',
       'REASON_CONTAINER_PREEMPTED',

@@ -29,7 +29,7 @@ const DUE_MS = 340_000;
 // biome-ignore format: a table
 test.each<Partial<ClusterSetting> & { when: string; policy?: 'Never' | 'Guarantee'; nowMs?: number; asked: Record<string, number> }>([
   { when: 'a guarantee covers it', asked: { spark: 2 } },
-  { when: 'reclaim may still make room', nowMs: DUE_MS - 1, asked: {} },
+  { when: 'reclaim may still free capacity', nowMs: DUE_MS - 1, asked: {} },
   { when: 'the guarantee is too small', roles: [guaranteed('web', 1)], asked: {} },
   { when: 'reclaim is off', policy: 'Never', asked: {} },
   { when: 'two frameworks are in the way', tasks: [A, task('f', { framework: frameworkId('flink') }), task('p', { tier: 'preemptible' })], asked: { spark: 1, flink: 1 } },

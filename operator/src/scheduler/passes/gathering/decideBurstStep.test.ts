@@ -48,7 +48,7 @@ const started = (until: number) => ({
   records: { burst: burst('Running', 100, until) },
   event: {
     reason: 'BurstStarted',
-    note: expect.stringContaining(`until ${at(until)} it keeps its room`),
+    note: expect.stringContaining(`until ${at(until)} it keeps its capacity`),
   },
 });
 const ended = (note: string, more = {}) => ({
@@ -63,13 +63,13 @@ test.each<Partial<StepFacts> & { when: string; of: Burst; step?: object }>([
   { when: 'it starts after 10 minutes', of: GATHERS, step: started(220) },
   { when: 'it starts after another burst', of: { ...GATHERS, ...FOLLOWS }, step: started(160) },
   { when: 'it starts with a long run time', of: GATHERS, declaredEndMs: ms(500), step: started(500) },
-  { when: 'its room has not come in time', of: burst('Gathering', 40, 100), ...room('Gathering'), step: ended(`did not come free by ${at(100)}`, { gathering: undefined }) },
+  { when: 'its capacity has not come in time', of: burst('Gathering', 40, 100), ...room('Gathering'), step: ended(`did not come free by ${at(100)}`, { gathering: undefined }) },
   { when: 'its gang is starting by then', of: burst('Gathering', 40, 100), ...room('Starting') },
   { when: 'its gang starts again after the end', of: burst('Running', 40, 100), ...room('Starting'), step: ended('did not come free') },
-  { when: 'another role has taken its room', of: RUNS, takenBy: 'web', gathering: room('Gathering').gathering, step: ended('because role web, which was not ahead, took its room') },
-  { when: 'the work has ended', of: RUNS, runs: false, step: ended('neither runs nor holds room') },
+  { when: 'another role has taken its capacity', of: RUNS, takenBy: 'web', gathering: room('Gathering').gathering, step: ended('because role web, which was not ahead, took its capacity') },
+  { when: 'the work has ended', of: RUNS, runs: false, step: ended('neither runs nor has reserved capacity') },
   { when: 'a follower has ended', of: { ...GATHERS, ...FOLLOWS }, runs: false, step: { records: { burst: undefined } } },
-  { when: 'the work may hold other room', of: RUNS, runs: false, mayHoldRoom: () => true },
+  { when: 'the work may hold other capacity', of: RUNS, runs: false, mayHoldRoom: () => true },
   { when: 'it runs', of: RUNS, declaredEndMs: ms(150), hasCaughtUp: () => true },
   { when: 'its run time becomes known', of: RUNS, declaredEndMs: ms(500), step: { records: { burst: burst('Running', 90, 500) } } },
   { when: 'that is after an hour', of: burst('Running', 40, 150), declaredEndMs: ms(500) },
@@ -87,26 +87,28 @@ const RESTING = { last: RUNS, hasRun: true, hasRest: true };
 // biome-ignore format: a table
 test.each<Partial<StepFacts> & { when: string; before?: Partial<BurstHistory>; of: Burst; now: number; after: Partial<BurstHistory> }>([
   { when: 'it has gathered for 10 minutes', of: GATHERS, now: 100, after: { last: GATHERS, gatheredMs: ms(10), pausedUntilMs: ms(130), missedAtMs: 0, hasRest: false } },
-  { when: 'its room has not come', of: GATHERS, now: 150, after: { missedAtMs: ms(150) } },
+  { when: 'its capacity has not come', of: GATHERS, now: 150, after: { missedAtMs: ms(150) } },
   { when: 'it follows another', of: { ...GATHERS, ...FOLLOWS }, now: 100, after: NO_HISTORY },
   { when: 'its role had a rest', before: RESTING, of: GATHERS, now: 100, after: { hasRun: false, hasRest: true } },
   { when: 'another role had a rest', before: RESTING, of: { ...GATHERS, role: 'other' }, now: 100, after: { hasRest: false } },
-  { when: 'its gathered room was taken', before: RESTING, of: GATHERS, now: 100, takenBy: 'web', after: { hasRest: false } },
+  { when: 'its gathered capacity was taken', before: RESTING, of: GATHERS, now: 100, takenBy: 'web', after: { hasRest: false } },
   { when: 'it ends within its usual 2 hours', before: GATHERED, of: LONG, declaredEndMs: ms(1450), now: 130, after: { last: LONG, hasRun: true, usualEndMs: ms(130), pausedUntilMs: ms(40), hasRest: true } },
   { when: 'it runs for 5 hours', before: GATHERED, of: LONG, declaredEndMs: ms(1450), now: 310, after: { pausedUntilMs: ms(310 + 210) } },
   { when: 'it declares no run time', before: GATHERED, of: LONG, now: 310, after: { usualEndMs: ms(1450), pausedUntilMs: ms(40) } },
   { when: 'its usual end is known', before: { last: RUNS, usualEndMs: ms(120) }, of: RUNS, now: 200, hasCaughtUp: () => true, after: { usualEndMs: ms(120), pausedUntilMs: ms(230), hasRest: false } },
   { when: 'only that of an earlier burst is', before: { last: LONG, usualEndMs: ms(20) }, of: RUNS, now: 100, after: { usualEndMs: ms(150) } },
-  { when: 'its room was taken', before: GATHERED, of: RUNS, now: 100, takenBy: 'web', after: { pausedUntilMs: ms(130), hasRest: false } },
+  { when: 'its capacity was taken', before: GATHERED, of: RUNS, now: 100, takenBy: 'web', after: { pausedUntilMs: ms(130), hasRest: false } },
 ])('the history after a burst if $when', ({ before, of, now, after, ...facts }) => {
   expect(withBurst({ ...NO_HISTORY, ...before }, of, factsAt(now, facts))).toMatchObject(after);
 });
 
 test('messages tell the phases apart', () => {
-  expect(describeBurst(GATHERS)).toMatch(/larger than the share of role ml, .* it gathers room/);
-  expect(describeBurst({ ...GATHERS, ...FOLLOWS })).toContain(
-    "if the role's present one leaves it the room",
+  expect(describeBurst(GATHERS)).toMatch(
+    /larger than the share of role ml, .* it reserves capacity/,
   );
-  expect(describePause(NO_HISTORY, 'ml')).toContain('role ml has just gathered room for one');
+  expect(describeBurst({ ...GATHERS, ...FOLLOWS })).toContain(
+    "if the role's present one leaves it the capacity",
+  );
+  expect(describePause(NO_HISTORY, 'ml')).toContain('role ml has just reserved capacity for one');
   expect(describePause({ ...NO_HISTORY, hasRun: true }, 'ml')).toContain('has just had one');
 });

@@ -51,7 +51,9 @@ export function decideBurstStep(
   }
   if (takenBy !== undefined) return end(`the burst is over, because ${describeTaker(takenBy)}`);
   if (!runs && !gathering && !facts.mayHoldRoom())
-    return end('the burst is over, because the work neither runs nor holds room any more');
+    return end(
+      'the burst is over, because the work neither runs nor has reserved capacity any more',
+    );
   if (burst.phase === 'Gathering' && gathering?.phase === 'Starting') return undefined;
   // A limit may be known only once all Pods have started. The limits of later tasks do not count,
   // or a queue of short tasks would stretch each burst to a day.
@@ -62,20 +64,20 @@ export function decideBurstStep(
   return end(
     runs
       ? `the burst is over; other roles may reclaim what role ${burst.role} holds beyond its share`
-      : `the room did not come free by ${burst.until}, and is released; the work waits for another burst`,
+      : `the capacity did not come free by ${burst.until}, and is released; the work waits for another burst`,
   );
 }
 
 export const describeTaker = (role: string): string =>
-  `role ${role}, which was not ahead, took its room`;
+  `role ${role}, which was not ahead, took its capacity`;
 
 /** Describes a workload's own burst, for pending reports and events. */
 export function describeBurst({ phase, role, until, follows }: Burst): string {
   const has = `the work is larger than the share of role ${role}, and has a burst`;
-  const does = phase === 'Running' ? 'keeps its' : 'gathers';
+  const does = phase === 'Running' ? 'keeps its' : 'reserves';
   return follows === undefined
-    ? `${has}: until ${until} it ${does} room against the fair shares of the roles that were ahead`
-    : `${has} if the role's present one leaves it the room before ${until}`;
+    ? `${has}: until ${until} it ${does} capacity against the fair shares of the roles that were ahead`
+    : `${has} if the role's present one leaves it the capacity before ${until}`;
 }
 
 /** Gathered room is idle. So a branch pauses three times as long as it has gathered. */
@@ -142,4 +144,4 @@ export function withBurst(history: BurstHistory, burst: Burst, facts: StepFacts)
 }
 
 export const describePause = ({ hasRun, pausedUntilMs }: BurstHistory, path: string): string =>
-  `it gets no burst before ${isoTime(pausedUntilMs)}, because ${roleAt(path)} has just ${hasRun ? 'had' : 'gathered room for'} one`;
+  `it gets no burst before ${isoTime(pausedUntilMs)}, because ${roleAt(path)} has just ${hasRun ? 'had' : 'reserved capacity for'} one`;

@@ -31,14 +31,14 @@ test.each<[string, Partial<ReviewFacts>, object]>([
     { nowMs: PROGRESS_MS, isPreempting: true },
     kept({}),
   ],
-  ['room that has not grown moves', { nowMs: PROGRESS_MS }, { kind: 'move' }],
+  ['capacity that has not grown moves', { nowMs: PROGRESS_MS }, { kind: 'move' }],
   [
-    'room that has grown is kept for another period',
+    'capacity that has grown is kept for another period',
     { nowMs: PROGRESS_MS, held: { cpus: 2000 } },
     kept({ baseline: { cpus: '2' }, until }),
   ],
   [
-    'room with a start time does not move',
+    'capacity with a start time does not move',
     { nowMs: PROGRESS_MS, startsByMs: 9e6 },
     kept({ startsBy: isoTime(9e6), until }),
   ],

@@ -111,7 +111,7 @@ export class GatheringPasses {
       if (review?.kind === 'move') {
         const agents = new Set(places.map(({ hold }) => hold.agent));
         this.#avoided.set(workload.key, { agents, untilMs: nowMs + AVOID_MS });
-        const note = `the gathered room has not grown for ${PROGRESS_MS / 60_000} minutes and is released; other agents are tried`;
+        const note = `the reserved capacity has not grown for ${PROGRESS_MS / 60_000} minutes and is released; other nodes are tried`;
         recorder.event(workload.object, 'Warning', 'GatheringMoved', note);
       }
       const scattered = review?.kind === 'scattered' ? gatherer.superseded : [];

@@ -43,7 +43,7 @@ export async function applyMoves(
     rescind.push(...occupy(forecast, group, agent).rescind);
     const stored = moves.map((move) => storedMove(move, numberOf(move)));
     const which = stored.map(({ pod, to }) => `${pod} to ${to}`).join(', ');
-    const message = `moves ${which} to make room on ${agent.id} for ${subjectOf(group.jobKey, task.instance)}`;
+    const message = `moves ${which} to free capacity on ${agent.id} for ${subjectOf(group.jobKey, task.instance)}`;
     const delay = { rescind, awaitsTasks: true, awaitsQuota: true };
     return {
       task,

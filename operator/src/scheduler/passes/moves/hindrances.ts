@@ -7,15 +7,15 @@ const NO_HELP = 'moving tasks would not help';
 
 /** Why no move helps, in the order in which the search meets these obstacles. */
 const SENTENCES = {
-  noRoom: () => `${NO_HELP}: too little room would come free`,
+  noRoom: () => `${NO_HELP}: too little capacity would come free`,
   fixed: (cause) => `${NO_HELP}: ${cause}`,
   tooMany: () =>
     `${NO_HELP}: at most ${MAX_MOVED_PER_INSTANCE} tasks move for one instance, and ${MAX_MOVED} for a gang`,
-  noPlace: (pod) => `${NO_HELP}: no other agent of its pool has room and quota for ${pod}`,
+  noPlace: (pod) => `${NO_HELP}: no other node of its pool has capacity and quota for ${pod}`,
   budget: (cause) => `moving tasks is blocked ${cause}`,
   limit: (cause) => `moving tasks is blocked: the replacement of ${cause}`,
   oneAgent: (pod) =>
-    `moving tasks is blocked: a move of ${pod} would leave its service on a single agent; add a node`,
+    `moving tasks is blocked: a move of ${pod} would leave its service on a single node; add a node`,
   tooLong: () => 'the search for tasks to move has reached its limit, and found none',
 } as const satisfies Record<string, (detail: string) => string>;
 

@@ -63,7 +63,7 @@ export async function reviewMoves(tools: PlanTools, pass: Pass, waiter: Workload
 function whyFailed(tools: PlanTools, record: Preemption, move: TaskMove): Failure | undefined {
   const { world, workloads, scheduler, clock } = tools;
   const [old, next] = [oldTaskOf(world, move), newTaskOf(world, move)];
-  const because = (cause: string) => `gets no room on ${record.agent}, because ${cause}`;
+  const because = (cause: string) => `gets no capacity on ${record.agent}, because ${cause}`;
   const isLost = tools.holds.hasEnded(moveKey(record, move)) && (!next || isLeaving(next));
   const displaced = {
     why: because(`the replacement of ${move.pod} was stopped or has lost its place`),
@@ -85,7 +85,7 @@ function whyFailed(tools: PlanTools, record: Preemption, move: TaskMove): Failur
     workload?.mobilityOf?.(old)?.group.spread &&
     endsOnOneAgent(tools, move)
   )
-    return { why: because(`a move of ${move.pod} would now leave its service on a single agent`) };
+    return { why: because(`a move of ${move.pod} would now leave its service on a single node`) };
   if (next ? isDisplaced(tools, next) : isLost) return displaced;
   if (next && (next.terminal || isLeaving(next))) return failed('has ended or is being stopped');
   if (clock.nowMs() < (timeOf(record.readyBy) ?? 0)) return undefined;
@@ -139,7 +139,7 @@ async function announce(
     }));
     await workload.saveRecords({ moves: [...recent, ...added].slice(-MAX_RECENT_MOVES) });
     for (const { pod, from, to } of own) {
-      const note = `${pod} is about to move from ${from} to ${to}, to make room for ${waiter.titleOf?.(waiting) ?? waiter.key}`;
+      const note = `${pod} is about to move from ${from} to ${to}, to free capacity for ${waiter.titleOf?.(waiting) ?? waiter.key}`;
       recorder.event(workloads.get(key)?.object ?? workload.object, 'Normal', 'TaskMoving', note);
     }
   }
@@ -165,7 +165,7 @@ async function maybeCommit(
   const failures: Failure[] = [];
   const asking = dryRunEvictions(kube, moved, (task, refusal) => {
     if (refusal !== undefined)
-      failures.push({ why: `gets no room, because ${task.key} cannot be evicted: ${refusal}` });
+      failures.push({ why: `gets no capacity, because ${task.key} cannot be evicted: ${refusal}` });
   });
   await pass.call(asking);
   if (failures.length > 0) return failures[0];

@@ -29,7 +29,12 @@ export async function stepMove(
   const { moves = [], phase } = record;
   const nowMs = clock.nowMs();
   if (!tools.moves)
-    return finished(record, 'Abandoned', 'gets no room by a move, because moves are off', nowMs);
+    return finished(
+      record,
+      'Abandoned',
+      'gets no capacity by a move, because moves are off',
+      nowMs,
+    );
   const victims = liveVictims(world, record);
   if (placedOn !== undefined && phase === 'Intended')
     return finished(record, 'Abandoned', `was placed on ${placedOn} without a move`, nowMs);
@@ -72,7 +77,7 @@ async function stopTask(tools: Tools, { waiter, record, move }: OpenMove, task: 
   const { clock, workloads, recorder, protectHolds } = tools;
   const workload = workloads.get(move.job);
   const to = newTaskOf(tools.world, move)?.agent ?? move.to;
-  const why = `moved to ${to} to make room for ${waiter.titleOf?.(record.instance) ?? waiter.key} (record ${record.id})`;
+  const why = `moved to ${to} to free capacity for ${waiter.titleOf?.(record.instance) ?? waiter.key} (record ${record.id})`;
   for (const agent of [record.agent, move.to]) await protectHolds?.(agent);
   const outcome = await killTask(tools, task, {
     cause: 'move',

@@ -118,7 +118,7 @@ test.each<[string, NodeDemand, string[] | 'any node' | 'no placeholder']>([
   ['a term that names a node', demand(either(HOST, 'b')), ['b In 1']],
   ['a node to avoid', demand({ constraints: [{ attribute: 'hostname', operator: 'NotIn', values: ['n'] }] }), 'any node'],
   ['one node', demand({ constraints: [{ attribute: 'hostname', operator: 'In', values: ['n'] }] }), 'no placeholder'],
-  ['an instance for each agent', demand({ constraints: [{ attribute: 'hostname', operator: 'NotIn', values: [], perAgent: true }] }), 'no placeholder'],
+  ['an instance for each node', demand({ constraints: [{ attribute: 'hostname', operator: 'NotIn', values: [], perAgent: true }] }), 'no placeholder'],
 ])('the node terms of a placeholder for %s', (_rule, of, terms) => {
   const [pod] = podsFor(of);
   const found = pod?.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms.map(({ matchExpressions }) =>

@@ -1,5 +1,5 @@
 # expect: spec.podTemplate.spec.nodeName
-# expect: Mezzo chooses the agent; leave it out, and use constraints
+# expect: Mezzo chooses the node; leave it out, and use constraints
 # expect: spec.podTemplate.spec.schedulerName
 # expect: Mezzo places the Pods of its jobs itself
 # expect: spec.podTemplate.spec.ephemeralContainers
