@@ -8,7 +8,7 @@ const OUR_CLUSTER: Notes = { values: { 'mezzo status': `mezzo status --name ${CL
 export const CAPACITY_NOTES: { readonly [page: string]: Notes } = {
   'examples/tours/offers.md': OUR_CLUSTER,
   'examples/tours/mesos-on-kubernetes.md': OUR_CLUSTER,
-  'docs/concepts/maintenance.md': {},
+  'examples/tours/maintenance.md': {},
   'examples/tours/hardware.md': {},
   'examples/tours/oversubscription.md': {},
   'docs/guide/oversubscription.md': { values: { 'magent NODE': 'magent mezzo-node-1' } },
