@@ -194,7 +194,7 @@ describe('gathered room', () => {
     await trial.play([job('b', 1, { cpus: 8 })], 45);
     const { gathering, pending } = statusOf(trial, 'b');
     expect(pending?.summary).toContain(
-      `gathered on node-1 as other tasks end, for a start by ${gathering?.startsBy}`,
+      `reserved on node-1 as other tasks end, for a start by ${gathering?.startsBy}`,
     );
     trial.killOperator();
     await trial.play([job('long', 1, limited(150)), job('short', 2, limited(30))], 25);
