@@ -90,9 +90,9 @@ export interface PreemptionNotes {
   readonly roomBeingMade?: string | undefined;
   /**
    * Returns why the job does not preempt other tasks. Called only when no agent fits, or when the
-   * role is at a limit.
+   * role is at a limit. `said` has the sentences that the report already contains.
    */
-  readonly whyNotPreempting?: () => string | undefined;
+  readonly whyNotPreempting?: (said: readonly string[]) => string | undefined;
 }
 
 /** The first reason why one agent does not take the task. */
@@ -147,7 +147,9 @@ export function wordReport(
   const withNotes = (sentences: readonly string[]): readonly (string | undefined)[] => [
     ...sentences,
     count.fits ? undefined : present && describeMissingPools(present.simulation, present.group),
-    count.fits || notes.roomBeingMade !== undefined ? undefined : notes.whyNotPreempting?.(),
+    count.fits || notes.roomBeingMade !== undefined
+      ? undefined
+      : notes.whyNotPreempting?.(sentences),
   ];
   const sentences =
     count.tooLarge !== undefined

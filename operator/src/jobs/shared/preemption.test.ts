@@ -182,7 +182,7 @@ test("evicts no task from an agent where another Pod's anti-affinity excludes th
   expect(records()).toEqual([]);
   await operator.reconcile('serviceJob', 'apps/vip');
   expect(job('vip').status?.pending?.summary).toContain(
-    `preemption would not help: even without the tasks that it may preempt, 1 node has a Pod whose podAntiAffinity excludes this task from its ${hostname}`,
+    `the only node does not fit; 1 node has a Pod whose podAntiAffinity excludes this task from its ${hostname}`,
   );
   all.api.delete(PODS, { name: 'shy', namespace: 'apps' }, { gracePeriodSeconds: 0 });
   await operator.set.preemption.consider();

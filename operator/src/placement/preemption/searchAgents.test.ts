@@ -105,7 +105,9 @@ test.each<[string, Record<string, number>[], NoPlan['kind'], RegExp]>([
   ['there are four obstacles', [{ mem: 1, gpus: 2, disk: 1, cpus: 3 }], 'noVictims', /preempt, 3 nodes lack cpus and 2 nodes lack gpus and 1 node lacks disk$/],
   ['two pools have the same obstacle', [{ mem: 2, cpus: 3 }, { mem: 2 }], 'noVictims', /preempt, 4 nodes lack mem and 3 nodes lack cpus$/],
 ])('preemption would not help if %s', (_when, searches, kind, why) => {
-  expect(explain(searches.map(lacking))).toEqual({ kind, why: expect.stringMatching(why) });
+  const { obstacles = [], ...noPlan } = explain(searches.map(lacking));
+  expect(noPlan).toEqual({ kind, why: expect.stringMatching(why) });
+  expect(noPlan.why).toContain(obstacles.join(' and '));
 });
 
 const GANG = { job: 'g', gang: { minCount: 2 } };

@@ -24,6 +24,8 @@ export interface NoPlan {
   readonly why: string;
   /** A shorter form of `why`, for a pending report that already lists the obstacles. */
   readonly briefly?: string;
+  /** The sentences in `why` about the obstacles that remain without the victims. */
+  readonly obstacles?: readonly string[];
   /** The role whose limit is too low for a gang's missing members together. */
   readonly limitOf?: string | undefined;
 }
@@ -193,11 +195,12 @@ function whyNoHelp(failures: Failures): NoPlan {
     )
     .slice(0, 3)
     .map(([, { failure, agents }]) => countedSentence(failure.veto, failure.sentence, agents));
-  const why =
-    rows.length === 0
-      ? 'no node could run the task even if all tasks of Mezzo were stopped'
-      : `even without the tasks that it may preempt, ${rows.join(' and ')}`;
-  return { kind: rows.length === 0 ? 'noAgent' : 'noVictims', why: `${NO_HELP}: ${why}` };
+  if (rows.length === 0) {
+    const why = `${NO_HELP}: no node could run the task even if all tasks of Mezzo were stopped`;
+    return { kind: 'noAgent', why };
+  }
+  const why = `${NO_HELP}: even without the tasks that it may preempt, ${rows.join(' and ')}`;
+  return { kind: 'noVictims', why, obstacles: rows };
 }
 
 export const NO_HELP = 'preemption would not help';
