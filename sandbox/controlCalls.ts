@@ -40,7 +40,7 @@ export type SandboxTask = Readonly<Record<(typeof TASK_FIELDS)[number], string>>
 
 const SELECTION = [...TASK_FIELDS, 'atLeast', 'timeoutSeconds'];
 
-/** The calls with which a test controls the sandbox. docs/reference/sandbox.md describes them. */
+/** The calls with which a test controls the sandbox. docs/guide/frameworks.md describes them. */
 const ROUTES: { readonly [methodAndPath: string]: Route } = {
   'POST /sandbox/apply': { parameters: [], takesBody: true, answer: apply },
   'POST /sandbox/delete': { parameters: [], takesBody: true, answer: remove },

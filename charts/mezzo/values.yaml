@@ -126,7 +126,7 @@ operator:
   # With 100 replaced per second they need 510 MB or more and 1.2 cores, so request 640Mi then.
   # 100,000 on 5,000 nodes, with 100 replaced per second: about 1,400 MB and 1.2 cores.
   # The default memory suits up to 10,000 tasks; request 600m CPU if they change that often. 100,000 need 1500m and 2560Mi.
-  # Node's heap limit follows the container: it is half of the memory limit. See docs/concepts/scale.md.
+  # Node's heap limit follows the container: it is half of the memory limit. See docs/guide/production.md.
   resources:
     requests: {cpu: 200m, memory: 512Mi}
     limits: {memory: 1Gi}

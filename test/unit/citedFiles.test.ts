@@ -17,9 +17,9 @@ const SOURCES = globSync('**/*.{ts,tsx,mjs,yaml,tpl,txt}', {
 
 test('every page of the manual that a message, an alert or a comment names exists', () => {
   const cited = SOURCES.flatMap((source) =>
-    (textOf(source).match(/docs\/(adr|concepts|guide|reference|runbooks)\/[\w-]+\.md/g) ?? []).map(
-      (page) => ({ source, page }),
-    ),
+    (
+      textOf(source).match(/(design|docs\/(concepts|guide|reference|runbooks))\/[\w-]+\.md/g) ?? []
+    ).map((page) => ({ source, page })),
   );
   expect(cited).not.toEqual([]);
   expect(cited.filter(({ page }) => !existsSync(join(REPOSITORY, page)))).toEqual([]);

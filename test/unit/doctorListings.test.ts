@@ -25,7 +25,7 @@ interface Cluster {
   }[];
 }
 
-/** The role that pays for each piece of work in 0.6.0. Source: its docs/concepts/namespace-roles.md. */
+/** The role that pays for each piece of work in 0.6.0. Source: its docs/concepts/roles-and-quotas.md. */
 function chargesIn({ roles, namespaces, work: all }: Cluster): readonly string[] {
   return all.map(({ namespace, kind, role, recorded }) => {
     const { labels, annotations } = namespaces.find(({ name }) => name === namespace) as Metadata;

@@ -76,7 +76,7 @@ Control characters in the text of tasks are printed visibly, such as \`^[\` for 
 | 2 | The command line is wrong. |
 | 3 | Only \`mezzo status\`: no local cluster is running. |
 
-\`mezzo task exec\` exits with the code of the command that it ran. \`mezzo what-if --exit-code\` has [codes of its own](../guide/gitops.md#check-a-pull-request-for-evictions).
+\`mezzo task exec\` exits with the code of the command that it ran. \`mezzo what-if --exit-code\` has [codes of its own](../guide/what-if.md#check-a-pull-request).
 
 \`mezzo import\` writes jobs to the standard output, and warnings about settings without an equivalent to the standard error:
 
@@ -84,7 +84,7 @@ Control characters in the text of tasks are printed visibly, such as \`^[\` for 
 mezzo import marathon apps.json --role shop > jobs.yaml && kubectl apply -f jobs.yaml
 \`\`\`
 
-[The reference of the import](import.md) says how each field is converted.
+[The reference of the import](../guide/migrate.md#rules-for-all-imports) says how each field is converted.
 `;
 
 const row = ({ usage, does, options = [], isDefault = false }: CommandEntry): string => {

@@ -1,3 +1,5 @@
+// Decides when a Deployment or StatefulSet counts as having no Pods.
+
 import type { Condition, KubeObject } from '../objects.ts';
 import type { EmptyOwner } from './facts.ts';
 import { titleOf } from './podFact.ts';

@@ -1,3 +1,6 @@
+// Decides what the commands that change a job write, such as `mezzo job scale` and `mezzo job
+// rollback`.
+
 import { decideUpdateAction } from '../../../common/model/update/actions.ts';
 import type { ActionRequest, Outcome, UpdateAction } from '../../../common/model/update/outcome.ts';
 import { UsageError } from '../command.ts';

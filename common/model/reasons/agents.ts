@@ -22,7 +22,7 @@ export const AGENT_REASONS = [
   {
     title: 'Lending',
     where:
-      'These reasons are about [oversubscription](../concepts/revocable-capacity.md): revocable Pods run on CPU that other Pods, its "owners", have requested but leave idle. The reasons appear in the condition `Lending` of an Agent. Every reason except `IdleCpu` says why the node has no CPU for revocable Pods.',
+      'These reasons are about [oversubscription](../guide/oversubscription.md): revocable Pods run on CPU that other Pods, its "owners", have requested but leave idle. The reasons appear in the condition `Lending` of an Agent. Every reason except `IdleCpu` says why the node has no CPU for revocable Pods.',
     reasons: {
       IdleCpu: 'Revocable Pods may use the idle CPU of the node.',
       ...LENDING_FAULTS,

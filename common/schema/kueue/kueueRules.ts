@@ -117,7 +117,7 @@ export const KUEUE_RULES = {
   'max-exec-time-seconds': {
     kind: 'honoured',
     place: 'label',
-    does: '[Stops the object](import-kueue.md#priority-and-run-time) after this run time. Reported if the label is on a service or in a Pod template, if the object has no queue label, or if the value has a unit.',
+    does: '[Stops the object](../guide/from-kueue.md#priority-and-run-time) after this run time. Reported if the label is on a service or in a Pod template, if the object has no queue label, or if the value has a unit.',
     unless: unenforcedLimit,
   },
   'job-min-parallelism': {
@@ -270,7 +270,7 @@ export const KUEUE_RULES = {
   'waiting without suspend': {
     kind: 'default',
     inKueue: 'A Job waits for its queue even if it is created without `suspend: true`.',
-    does: 'Honoured: its Pods wait at the gate. A Job with `suspend: true` [is resumed](import-kueue.md#suspended-objects), and its Pods wait at the gate too.',
+    does: 'Honoured: its Pods wait at the gate. A Job with `suspend: true` [is resumed](../guide/from-kueue.md#suspended-objects), and its Pods wait at the gate too.',
   },
   'labels of other kinds': {
     kind: 'default',

@@ -1,3 +1,7 @@
+// Reads each node's capacity, attributes and Reservations, and whether the node is open for new
+// tasks. It also turns the node agent's estimate into revocable capacity, unless the estimate is
+// too old.
+
 import type { AgentFault } from '../../../common/model/agentMessages.ts';
 import { type AgentId, agentId } from '../../../common/model/ids.ts';
 import { memoize } from '../../../common/model/memo.ts';

@@ -1,3 +1,6 @@
+// Stores and deletes the object of a PodSet, and writes its status. The object exists only while it
+// has reasons or preemptions to record.
+
 import type { JobFault } from '../../../common/model/job.ts';
 import { keyOf, parseJobKey } from '../../../common/model/keys.ts';
 import type { Reason } from '../../../common/model/reason.ts';

@@ -1,3 +1,5 @@
+// Creates the launcher, and connects it to the parts that it asks before it starts a Pod.
+
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { hasLostRoom } from '../guests/unboundGuests.ts';

@@ -1,7 +1,7 @@
 /**
  * Bounds how often two roles evict each other. Ranks end the evictions only while the demand stays
- * the same (ADR 21), and each short job that arrives or ends changes the shares. So a large Pod and a
- * queue of short jobs could take one node from each other for ever.
+ * the same (design/evictions.md), and each short job that arrives or ends changes the shares.
+ * So a large Pod and a queue of short jobs could take one node from each other for ever.
  *
  * A workload is in a *contest* once it has lost a Pod to a fair share, and has reclaimed since. Its
  * reclaim may be for a guarantee, because an eviction can shift a guarantee from one pool to

@@ -29,7 +29,8 @@ const sum = (values: readonly number[]): number => values.reduce((all, value) =>
  * Returns the factor of each sibling: 2^(−used ÷ due), relative to the active sibling that has used
  * least for its weight. An inactive sibling is judged as if it joined, so its factor can exceed 1.
  * Input: `mayEvict` is true if a change of weights could make one sibling reclaim from another.
- * Guarantees: the factors of active siblings then come to rest while the demand is fixed (ADR 29).
+ * Guarantees: the factors of active siblings then come to rest while the demand is fixed.
+ * "Why" in operator/src/sharing/README.md has the argument.
  */
 export function decideFactors(siblings: readonly Sibling[], mayEvict: boolean): readonly Factor[] {
   const active = siblings.filter(({ isActive }) => isActive);

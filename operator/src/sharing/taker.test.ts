@@ -201,7 +201,7 @@ describe('a waiting job is told', () => {
   });
 });
 
-describe('the proof of ADR 21', () => {
+describe('the proof in design/evictions.md', () => {
   const PATHS = ['a', 'a/b', 'a/c', 'a/b/d', 'e'];
   const upTo = (max: number) => fc.integer({ min: 0, max });
   const policy = fc.constantFrom(...RECLAIM_POLICIES);

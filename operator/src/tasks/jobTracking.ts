@@ -1,7 +1,8 @@
 /**
  * A Job of Kubernetes counts each evicted Pod as a failure, and fails after `backoffLimit` of them.
  * It counts only Pods that have its tracking finalizer, and it removes that finalizer itself from the
- * Pods that it stops for a suspension. Mezzo does the same before an eviction. ADR 16 has the reasons.
+ * Pods that it stops for a suspension. Mezzo does the same before an eviction.
+ * design/managed-pods.md has the reasons.
  */
 import { UNTRACKED_AT } from '../../../common/model/guest.ts';
 import { keyOf } from '../../../common/model/keys.ts';

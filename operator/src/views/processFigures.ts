@@ -1,3 +1,5 @@
+// What the operator reports about its own memory and event loop.
+
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 
 const RESOLUTION_MS = 20;

@@ -12,7 +12,7 @@ const ROLES = join(import.meta.dirname, '../../conformance/roles.yaml');
 const TIMED =
   /^1\.8\/(resent|not-resent|in-order)|^1\.9\/(suppress|revive|subscribed)|^1\.11\/(default|zero|negative|seconds|accept|min)/;
 
-/** Mesos calls that Mezzo does not implement; see docs/reference/operator-api.md. */
+/** Mesos calls that Mezzo does not implement; see docs/reference/mesos-api.md. */
 const NOT_SERVED: ReadonlySet<string> = new Set(['2.13/set-logging-level']);
 
 /**

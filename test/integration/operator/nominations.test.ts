@@ -9,7 +9,8 @@ import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { podTemplate } from './kubeScheduler/workloads.ts';
 import { eventually, NAMESPACE, OperatorCluster, template } from './operatorCluster.ts';
 
-// Tests what stand-ins assume of kube-scheduler (ADR 19), on one node of 2 CPUs.
+// Tests what stand-ins assume of kube-scheduler, on one node of 2 CPUs.
+// design/managed-pods.md has the assumptions.
 
 const NODE = 'mezzo-fake-1';
 const RENEWED_WITHIN_MS = 20_000;

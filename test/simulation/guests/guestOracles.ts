@@ -1,3 +1,7 @@
+// A guest is released only when no other gate is left, keeps what its author wrote, and is stopped
+// only by eviction. Counted Pods, system Pods and Pods without a controller are evicted only if
+// they pass a limit by avoiding the gate or by growing, and a protected database not even then.
+
 import { EVENTS, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import { POD_SETS, type PodSetObject } from '../../../common/schema/mezzoKinds.ts';
@@ -117,7 +121,7 @@ const getsHeldRoom = ({ books, before, after }: Write): boolean =>
 
 /**
  * Whether a Pod that its controller replaces waits without a place, and its pin excludes a node that
- * is large enough. Source: docs/reference/kube-scheduler.md, "How Mezzo keeps a Pod in its pool".
+ * is large enough. Source: docs/concepts/scheduling.md, "How Mezzo keeps a Pod in its pool".
  */
 function isPinnedFromNode({ books: { facts }, before }: Write): boolean {
   const { pin = [] } = JSON.parse(before.metadata.annotations?.[TERMS] ?? '{}') as {

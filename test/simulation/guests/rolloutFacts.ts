@@ -9,7 +9,7 @@ import {
   rolloutSizeOf,
 } from './guestFacts.ts';
 
-// The judges' own reading of docs/concepts/essential.md on rollouts.
+// The judges' own reading of docs/concepts/preemption.md on rollouts.
 
 export interface RolloutFacts {
   /** The Pods that it needs. It has no margin if old Pods alone would fill that. */

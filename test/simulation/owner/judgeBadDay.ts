@@ -6,7 +6,7 @@ import { type Instance, isGood, names, type Scene } from './scene.ts';
 import { DEADLINE_SECONDS } from './story.ts';
 
 // The oracles for one change of a healthy job.
-// Source: docs/guide/updates.md and docs/reference/update-rules.md.
+// Source: docs/guide/updates.md and docs/guide/updates.md.
 
 /** The operator stores the start of a deadline, and acts on its end, within this time. */
 const REACTION_MS = 3000;

@@ -1,3 +1,6 @@
+// Free room is used in every pool. A guarantee, a weighted share and a shown entitlement of a pool
+// arrive in time.
+
 import { isSilent } from '../frameworkJobs.ts';
 import type { Cases } from '../safety/cases.ts';
 import { poolsNamedBy, quotasIn } from '../safety/facts/quotaRules.ts';

@@ -1,3 +1,6 @@
+// A victim is above its guarantee and its share, and the taker ends no better off than the victim
+// was. Evictions end while demand is fixed.
+
 import type { Cases } from '../safety/cases.ts';
 import { capacityOf, guarantee, used } from '../sharing/entitlements.ts';
 import { loops as loopsInCluster } from '../sharing/judgeLoops.ts';

@@ -1,3 +1,7 @@
+// A shown entitlement is at least the share, and at most the pool, the limit and the demand. A
+// running task is demand where it runs, and a waiting task is demand in each of its pools, but
+// counts once in the role's total.
+
 import type { Cases } from '../safety/cases.ts';
 import { readAmounts } from '../safety/facts/amounts.ts';
 import { capacityOf } from '../sharing/entitlements.ts';
@@ -103,7 +107,7 @@ function* lowerBound(whole: Scene, pool: string, role: string, cases: Cases): Ge
     const waiting =
       isBackingOff(whole, job) || isHopeless(whole, job) || !hasKnownSize(whole, job)
         ? 0
-        : // Without REQUEST, Mezzo assumes one more task. Source: docs/reference/framework-demand.md.
+        : // Without REQUEST, Mezzo assumes one more task. Source: docs/reference/framework-settings.md.
           Math.min(waitingCount(whole, job), job.framework?.sendsNoRequest ? 1 : Infinity);
     const count = pods.filter(({ task }) => task?.job === job.name).length + waiting;
     const most = Math.min(

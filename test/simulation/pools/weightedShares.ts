@@ -30,7 +30,7 @@ export const productionOf = (scene: Scene, path: string): Size =>
 export const childrenOf = ({ roles }: Scene, path: string): readonly string[] =>
   [...roles.keys()].filter((role) => role !== ROOT && (lineage(role).at(-3) ?? ROOT) === path);
 
-/** In a rollout, a gang starts with its smallest Pods, old or new. Source: docs/guide/pod-gangs.md. */
+/** In a rollout, a gang starts with its smallest Pods, old or new. Source: docs/concepts/gangs.md. */
 function fitsWithOldPods(whole: Scene, job: SharedJob, pool: string): boolean {
   const smallest = (job.gang ? (job.sizes ?? []) : [])
     .toSorted((a, b) => (a.gpus ?? 0) - (b.gpus ?? 0) || (a.cpus ?? 0) - (b.cpus ?? 0))

@@ -6,7 +6,7 @@ import { borrowedBy, type PodRecord } from './facts/podRecord.ts';
 import { totalOf } from './facts/reservations.ts';
 
 /**
- * Source: docs/concepts/revocable-capacity.md. A container that Mezzo builds is limited to the memory
+ * Source: docs/guide/oversubscription.md. A container that Mezzo builds is limited to the memory
  * that it is charged. Without an actuator, the CPU limits of a borrower add up to at most what it
  * borrows. A task's node must have the actuator. For a guest the chart must, which shows on any node.
  */

@@ -48,7 +48,7 @@ function intentOf(facts: Facts, record: PodRecord): string | undefined {
 /**
  * A gang starts and is preempted as a whole, in one topology domain. If it loses members in another
  * way, it is stopped after its time-out.
- * Source: docs/concepts/gangs.md and docs/guide/pod-gangs.md.
+ * Source: docs/concepts/gangs.md and docs/concepts/gangs.md.
  */
 export function gangs(books: Books): Check {
   const { facts } = books;

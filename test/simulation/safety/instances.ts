@@ -19,7 +19,7 @@ const toleranceMs = (durationMs: number): number => 3000 + 0.1 * durationMs;
 const isMarkedLost = (record: PodRecord | undefined): boolean =>
   record?.pod.metadata.annotations?.[ANNOTATION.lost] !== undefined;
 
-/** Whether the node can have seemed not ready for long enough. Source: docs/runbooks/LostNode.md. */
+/** Whether the node can have seemed not ready for long enough. Source: docs/guide/recovery.md. */
 function maySeemLost(facts: Facts, node: string): boolean {
   const { lostAfterMs, nowMs, lagMs, api } = facts;
   return facts.nodeVersions(node, nowMs - lagMs - REACTION_MS).some(({ status }) => {

@@ -27,7 +27,7 @@ import { Vacancies } from './facts/vacancies.ts';
  * No launch passes a limit of its role or of a role above it: in the cluster, in its tier, or in its
  * pool. If several specs of a Quota may be in effect, the highest limit counts. In a role that is
  * above a limit already, an update may reuse the quota of an old task, unless another launch has used it.
- * Source: docs/concepts/roles-and-quotas.md and reservations.md; docs/reference/update-capacity.md.
+ * Source: docs/concepts/roles-and-quotas.md and reservations.md; docs/guide/updates.md.
  */
 export function limits(books: Books): Check {
   const { facts, quotas } = books;
@@ -198,7 +198,7 @@ function preemptorsBeside(facts: Facts, own: PodRecord, sinceMs: number): readon
 /**
  * Whether a guest has avoided the gate, has grown or was bound outside its reserved room, and its role or
  * tier is above a limit, with the quota that is promised to preemptors. Mezzo stops it whatever its rank.
- * Source: docs/reference/above-a-limit.md.
+ * Source: docs/concepts/roles-and-quotas.md.
  */
 export function isOverLimit(
   { facts, quotas, reservations }: Books,
@@ -283,7 +283,7 @@ export function yieldsToDaemon(books: Books, { role, tier, pod }: PodRecord): bo
 /**
  * Whether a preemptible guest may be stopped because a Pod of its role is over a limit that is a
  * protected database, or that started without an admission and may be needed.
- * Source: docs/reference/above-a-limit.md.
+ * Source: docs/concepts/roles-and-quotas.md.
  */
 export function repaysForOther(books: Books, pod: PodRecord['pod']): boolean {
   const { facts } = books;

@@ -207,7 +207,7 @@ function wasFull({ facts, reservations }: Books, node: string, size: Amounts, at
   return copiesIn(free, size) === 0;
 }
 
-/** Whether a service needs its new task, and the moved task is spare. Source: docs/concepts/essential.md. */
+/** Whether a service needs its new task, and the moved task is spare. Source: docs/concepts/preemption.md. */
 function isMoreNeeded(facts: Facts, record: PodRecord, old: PodRecord): boolean {
   const [taker, loser] = [record, old].map(({ owner = '' }) => facts.jobs.get(owner)?.latest);
   const earlier = facts
@@ -228,7 +228,7 @@ const arePeers = (rank: Rank, other: Rank): boolean =>
 /**
  * Whether the new place of a stopped task went to a task that may preempt it, which can be another
  * instance of the waiting job. The moved tasks and the minimum of a gang are planned together with
- * that place, so they never need it. Source: docs/adr/0004-holds-follow-victims.md.
+ * that place, so they never need it. Source: design/reserved-capacity.md.
  */
 function hasYielded(books: Books, claim: MoveClaim, old: PodRecord): boolean {
   const { facts } = books;
@@ -282,7 +282,7 @@ function weightedShare(facts: Facts, path: string, atMs: number, extra: Amounts)
  * Whether the move made enough room, and that went to a task which could have evicted the waiter:
  * - reclaim is on, and the task's role has a lower share with it than the waiter's role would have had;
  * - or it is an essential peer, and the waiter's service already runs the tasks that it needs.
- * Source: docs/adr/0004-holds-follow-victims.md.
+ * Source: design/reserved-capacity.md.
  */
 function wasTaken(books: Books, claim: MoveClaim): boolean {
   const { facts } = books;

@@ -10,7 +10,7 @@ const setOf = ({ pod }: PodRecord) => pod.metadata.ownerReferences?.[0]?.uid;
 
 /**
  * Whether the victim is broken, and a Pod of a template that has served waits in its place.
- * Source: docs/concepts/essential.md, "If the last ready Pod is lost during a rollout".
+ * Source: docs/concepts/rollouts.md, "In a rollout".
  */
 function restoresService(
   facts: Facts,

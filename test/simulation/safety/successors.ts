@@ -33,7 +33,7 @@ interface Gap {
 /**
  * Each instance that an update stops is followed by a new one, of whichever revision, unless a
  * user's change or a fault took its room in between.
- * Source: docs/guide/updates.md and docs/reference/update-capacity.md.
+ * Source: docs/guide/updates.md and docs/guide/updates.md.
  */
 export function successors(books: Books): Check {
   const { facts } = books;
@@ -259,7 +259,7 @@ function isReclaimed({ facts, quotas }: Books, old: PodRecord, stoppedMs: number
 
 /**
  * Whether the successor is spare, and an essential task of its role, tier and priority has started on
- * its node or under its limit. Source: docs/concepts/essential.md.
+ * its node or under its limit. Source: docs/concepts/preemption.md.
  */
 function yieldedToPeer({ facts, quotas }: Books, { job, old, stoppedMs }: Gap): boolean {
   const own = facts.jobs.get(job)?.latest;

@@ -1,3 +1,6 @@
+// Free room is used, and guarantees and shares come back in time. An overtaken job gathers room and
+// starts by `startsBy`, and a gang tries again when its back-off ends.
+
 import { faultsOn } from '../untidy/reference.ts';
 import { capacityOf, guarantee, used } from './entitlements.ts';
 import { GATHER_AFTER_MS, hasCause, wouldLoseItsRoom } from './judgeHolds.ts';

@@ -1,3 +1,5 @@
+// A hold has an owner and an end, keeps other tasks out, and survives a restart.
+
 import { decodeIndexRanges } from '../../../common/model/indexRanges.ts';
 import { freeOn } from '../untidy/books.ts';
 import { type Change, GRACE_SECONDS } from '../untidy/changes.ts';

@@ -1,3 +1,5 @@
+// A job that cannot run preempts nothing and holds nothing.
+
 import { type Moment, NOTICE_MS, type SharingOracle, SLACK_SECONDS } from './oracle.ts';
 import { isHopeless } from './room.ts';
 import { openRecords, type SharedJob } from './scene.ts';

@@ -1,3 +1,5 @@
+// Preemptions go down in rank, and end while demand is fixed.
+
 import { mayDisplace } from '../untidy/reference.ts';
 import type { SharingOracle } from './oracle.ts';
 import { ownerOf } from './scene.ts';

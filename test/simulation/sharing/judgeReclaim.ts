@@ -1,3 +1,6 @@
+// Reclaim follows the policy, takes entitled tasks only if borrowed ones do not suffice, and keeps
+// the taker within its part. Only room that can come back is lent.
+
 import { type LivePod, waitingCount } from '../untidy/cluster.ts';
 import { extraPodsPaidBy, gradeOfNext, SPARE } from '../untidy/essential.ts';
 import { faultsOn, mayDisplace } from '../untidy/reference.ts';
@@ -107,7 +110,7 @@ export const reclaim: SharingOracle = {
   },
 };
 
-/** A gang has run as long as `minCount` of its members. Source: docs/concepts/who-can-evict-whom.md, "Delays". */
+/** A gang has run as long as `minCount` of its members. Source: docs/concepts/sharing.md, "Turn reclaim on". */
 function hasRunLongEnough(scene: Scene, taker: SharedJob, victim: LivePod): boolean {
   const owner = ownerOf(scene, victim);
   const { minRunSeconds } = policyBetween(scene, taker.role, owner?.role ?? '');

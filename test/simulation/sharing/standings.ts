@@ -96,7 +96,7 @@ export function exceeds({ scene, entitled }: View, pod: LivePod, cover: Cover, m
 
 /**
  * Like `hasExempt`, with the shares. Victims of other jobs than that of the extra Pod may go first,
- * and leave their part of the share. Source: docs/concepts/essential.md, "A rollout keeps no borrowed Pod".
+ * and leave their part of the share. Source: docs/concepts/preemption.md, "Essential and spare Pods".
  */
 export const hasExemptWithinShare = (
   { scene, entitled }: View,
@@ -112,7 +112,7 @@ export const hasExemptWithinShare = (
 
 /**
  * Whether the job's tier must leave one of the victims, because the fair share of its role covers all
- * essential tasks there. That share is divided as if production did not come first. Source: docs/concepts/essential.md.
+ * essential tasks there. That share is divided as if production did not come first. Source: docs/concepts/preemption.md.
  */
 export function isKeptFromTier(
   { scene, entitled }: View,

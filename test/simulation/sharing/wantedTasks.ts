@@ -30,7 +30,7 @@ import {
 import { classOf, classOfPod, copies } from './taskClasses.ts';
 
 // Which tasks count as demand, and in which pools.
-// Source: docs/concepts/sharing.md, docs/concepts/pools.md and docs/reference/framework-demand.md.
+// Source: docs/concepts/sharing.md, docs/concepts/pools.md and docs/reference/framework-settings.md.
 
 /** A running task counts in the pool where it runs. */
 export const runningTasks = (scene: Scene): readonly Tasks[] =>

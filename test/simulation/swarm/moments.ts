@@ -1,3 +1,5 @@
+// An event of a story can wait for a write of the operator. This file recognizes those writes.
+
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';

@@ -127,7 +127,7 @@ export function consumed(cluster: Cluster, role: string, name: Resource): number
   );
 }
 
-/** A lost Pod holds no quota. Source: docs/concepts/quota-usage.md. */
+/** A lost Pod holds no quota. Source: docs/concepts/roles-and-quotas.md. */
 export const heldByJob = (pods: readonly LivePod[], job: string, name: Resource): number =>
   sum(pods, (pod) => (pod.task?.job === job && pod.state !== 'lost' ? pod.amounts[name] : 0));
 

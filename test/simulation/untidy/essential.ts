@@ -1,7 +1,7 @@
 import { copiesIn } from '../safety/facts/amounts.ts';
 import { type Cluster, type Job, type Labels, type LivePod, matches } from './cluster.ts';
 
-// The judges' own reading of docs/concepts/essential.md.
+// The judges' own reading of docs/concepts/preemption.md.
 
 /** The grades of tasks. No fair share takes an exempt one. */
 export const [SPARE, ESSENTIAL, EXEMPT] = [0, 1, 2];

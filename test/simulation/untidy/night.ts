@@ -6,7 +6,7 @@ import { buildPodTemplate, type Change } from './changes.ts';
 import type { Finding } from './finding.ts';
 import { type Arrival, type WebhookServer, WRONG_TOKEN } from './webhookServer.ts';
 
-// Source: docs/guide/notices.md and docs/reference/notice-delivery.md.
+// Source: docs/guide/notices.md and docs/guide/notices.md.
 
 export const FORMATS = ['Mezzo', 'Slack', 'Alertmanager'] as const;
 

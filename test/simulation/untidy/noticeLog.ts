@@ -8,7 +8,7 @@ import { readCluster, sum } from './cluster.ts';
 import type { Finding } from './finding.ts';
 import type { WebhookServer } from './webhookServer.ts';
 
-// Source: docs/guide/notices.md and docs/reference/notice-delivery.md.
+// Source: docs/guide/notices.md and docs/guide/notices.md.
 
 /** A workload sends at most one notice in 30 s, and a refused request is repeated after 5 s. */
 const DELIVERY_MS = 45_000;

@@ -26,7 +26,7 @@ const ON_NAMESPACES: KeySection = {
     [
       'tier',
       'label',
-      "With `preemptible`, other roles' fair shares and production Pods may also evict the namespace's [protected Pods](../concepts/essential.md).",
+      "With `preemptible`, other roles' fair shares and production Pods may also evict the namespace's [protected Pods](../concepts/preemption.md#essential-and-spare-pods).",
     ],
     [
       'queues',
@@ -71,7 +71,7 @@ const ON_PODS: KeySection = {
     [
       'movable',
       EITHER,
-      '`true` allows Mezzo to [migrate](../concepts/moves.md) the Pod to another node, and `false` forbids it.',
+      '`true` allows Mezzo to [migrate](../concepts/large-pods.md#moves) the Pod to another node, and `false` forbids it.',
     ],
     [
       'gang-size',
@@ -173,7 +173,7 @@ const TO_SELECT: KeySection = {
     [
       'kept',
       TASK_LABEL,
-      'The task has ended, and its Pod is [retained for its log](../guide/logs.md).',
+      'The task has ended, and its Pod is [retained for its log](../guide/console.md#logs-of-ended-pods).',
     ],
     ['framework-id', TASK_ANNOTATION, "The framework's id in the Mesos API."],
     ['task-id', TASK_ANNOTATION, "The task's id in the Mesos API."],
@@ -232,7 +232,7 @@ const TO_SELECT: KeySection = {
     [
       'revocable-cpu',
       'extended resource',
-      'The CPU of a node that may be [oversubscribed](../concepts/revocable-capacity.md), in milli-CPUs.',
+      'The CPU of a node that may be [oversubscribed](../guide/oversubscription.md), in milli-CPUs.',
     ],
     [
       'revocable-memory',

@@ -3,7 +3,7 @@ import { fullKeyOf, type KeyRow } from './keySection.ts';
 import { KEY_SECTIONS } from './keys.ts';
 
 const INTRODUCTION = `This page lists every label and annotation that Mezzo defines, with its scheduling gates, finalizers and extended resources.
-Mezzo also reads [Kueue's labels](kueue.md), and writes [hardware labels](hardware.md) on nodes.`;
+Mezzo also reads [Kueue's labels](kueue.md), and writes [hardware labels](../concepts/pools.md#choose-nodes-by-their-hardware) on nodes.`;
 
 const rowOf = (row: KeyRow): string => `| ${code(fullKeyOf(row))} | ${row[1]} | ${row[2]} |`;
 

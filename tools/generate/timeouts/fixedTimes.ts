@@ -277,7 +277,7 @@ export const FIXED_TIMES: readonly TimeSection[] = [
   {
     title: 'Nodes',
     introduction:
-      'See [broken nodes](broken-nodes.md), [oversubscription](../concepts/revocable-capacity.md) and [node autoscaling](../guide/node-autoscaling.md).',
+      'See [broken nodes](../guide/batch.md#how-mezzo-avoids-broken-nodes), [oversubscription](../guide/oversubscription.md) and [node autoscaling](../guide/node-autoscaling.md).',
     rows: [
       [
         decideSuspects.MIN_SILENCE_MS,
@@ -323,7 +323,7 @@ export const FIXED_TIMES: readonly TimeSection[] = [
   {
     title: 'Frameworks',
     introduction:
-      'See [offers](../concepts/offers.md), [the scheduler API](scheduler-api.md) and [the executor API](executor-api.md).',
+      'See [offers](../concepts/offers.md), [the scheduler API](mesos-api.md#the-scheduler-api) and [the executor API](mesos-api.md#the-executor-api).',
     rows: [
       [
         mesosCall.DEFAULT_REFUSE_SECONDS * SECOND_MS,
@@ -376,7 +376,7 @@ export const FIXED_TIMES: readonly TimeSection[] = [
   {
     title: 'The operator',
     introduction:
-      'See [monitoring](../guide/monitoring.md), [access](../concepts/access.md) and [notifications](notice-delivery.md).',
+      'See [monitoring](../guide/monitoring.md), [access](../concepts/access.md) and [notifications](../guide/notices.md#what-if-a-receiver-is-down).',
     rows: [
       [tokenReview.GOOD_MS, 'How long the operator remembers that a token is valid.'],
       [accessReview.ALLOWED_MS, 'How long Mezzo remembers that a user has a permission.'],

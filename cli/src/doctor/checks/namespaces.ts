@@ -1,3 +1,6 @@
+// These checks find a namespace that lacks a role, names an unknown role, has a misspelt setting,
+// or runs a database that can be evicted.
+
 import { groupBy } from '../../../../common/model/groupBy.ts';
 import {
   NAMESPACE_ADMIT,

@@ -1,3 +1,6 @@
+// These checks concern node autoscalers, other schedulers, and programs that delete Pods while they
+// are gated.
+
 import { groupBy } from '../../../../common/model/groupBy.ts';
 import { describeUnread } from '../../inventory/unread.ts';
 import { type Check, check, countPods, upgradeCommand } from '../check.ts';

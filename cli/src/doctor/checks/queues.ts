@@ -1,3 +1,6 @@
+// These checks find work that runs outside the queues of Kueue, stays suspended, or has a setting
+// of Kueue that Mezzo ignores.
+
 import { type QueuedKind, suspendPatch } from '../../../../common/schema/queuedKinds.ts';
 import { describeAmounts } from '../../defaultRole.ts';
 import { type Check, check, countPods, shellWord } from '../check.ts';

@@ -1,3 +1,5 @@
+// Decides which image and health check an Aurora job gets.
+
 import { type Fields, isObject } from '../fields.ts';
 import { dockerOptions, noteHostFolders } from '../mesosContainer.ts';
 import { mesosTemplate } from '../mesosTemplate.ts';

@@ -1,3 +1,5 @@
+// Decides to which role each LocalQueue leads, and which role pays for Pods without a queue.
+
 import { groupBy } from '../../../../common/model/groupBy.ts';
 import { NAMESPACE_ROLE } from '../../../../common/model/guest.ts';
 import { selects } from '../../../../common/model/labelSelector.ts';

@@ -1,3 +1,6 @@
+// Decides how long a Pod waits before it is released without a node, in which order such Pods are
+// released, and how many for each role.
+
 import { entryOf } from '../../../../common/model/memo.ts';
 import { RoleOrder } from '../../placement/roleOrder.ts';
 import { isUnschedulable } from '../../tasks/unschedulable.ts';

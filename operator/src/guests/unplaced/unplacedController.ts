@@ -48,7 +48,8 @@ const ROUND_MS = 1_000;
 
 /**
  * Releases a Pod without a node if it waits for something that Mezzo does not govern. Then
- * kube-scheduler, autoscalers and its owner act as they would without Mezzo. ADR 28 has the reasons.
+ * kube-scheduler, autoscalers and its owner act as they would without Mezzo.
+ * design/managed-pods.md has the reasons.
  */
 export class UnplacedController implements Controller {
   readonly name = 'unplaced';

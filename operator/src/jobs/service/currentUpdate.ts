@@ -1,3 +1,6 @@
+// Finds the update that the spec asks for, and says whether it is paused, aborted, pinned to a
+// revision or rolling back.
+
 import { isSameRevision } from '../../../../common/model/templateHash.ts';
 import { isPausedForAgents } from './rules/lostAgents.ts';
 import { isUpdateTo } from './rules/requests.ts';

@@ -1,3 +1,5 @@
+// Builds the status of a ServiceJob from the decisions of one reconcile.
+
 import { encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';

@@ -1,3 +1,6 @@
+// An OOM kill or CPU throttling shows that a Pod needs more than it was measured to use. This file
+// corrects the measurements for both.
+
 import { attached } from '../../../../common/model/attached.ts';
 import type { PodUsage } from '../../../../common/model/podUsage.ts';
 import { amountOf, type Resources } from '../../../../common/model/resources.ts';

@@ -1,3 +1,6 @@
+// Says whether smaller tasks overtake a large task, and which other tasks may use or take the
+// capacity that is reserved for the large task.
+
 import { minimumSizeOf } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { lazy } from '../../../../common/model/memo.ts';

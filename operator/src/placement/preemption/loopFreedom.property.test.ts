@@ -22,7 +22,7 @@ import {
 import { decidePreemption, type PreemptionPlan } from './decidePreemption.ts';
 
 /**
- * Executable version of the termination argument in docs/adr/0021, without reclaim. It combines
+ * Executable version of the proof in design/evictions.md, without reclaim. It combines
  * fixed demand in a role tree with fair shares, quotas and preemption.
  *
  * - A1: Every preemption replaces tasks with a task of strictly higher (tier, priority), so the

@@ -147,8 +147,9 @@ export function isFreeNow(forecast: Forecast, { placed: { agent, group } }: Draf
 }
 
 /**
- * Each batch has reclaimed by its own right. But a gang is owed room only as a whole (ADR 21), so every
+ * Each batch has reclaimed by its own right. But a gang is owed room only as a whole, so every
  * part except the auxiliary ones must have the right to all victims, beside the other parts.
+ * Source: design/evictions.md.
  */
 function mayReclaimAsWhole(
   state: PreemptionState,

@@ -1,6 +1,6 @@
 /**
  * Which eviction rules spare an essential task. The rules in `sharing/rank.ts` allow an eviction, and
- * this file can only forbid one. docs/concepts/essential.md shows the table to users.
+ * this file can only forbid one. docs/concepts/preemption.md shows the table to users.
  */
 
 import { GRADE, type Grade } from '../../../../common/model/grade.ts';

@@ -1,3 +1,6 @@
+// Reconciles a Stage. It maintains the namespace, the owner's RoleBinding, the ConfigMap of
+// parameters and the aliases, and deletes the Stage when it expires.
+
 import { equalJson } from '../../../../common/model/hash.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type KubeObject } from '../../../../common/ports/kubeApi.ts';

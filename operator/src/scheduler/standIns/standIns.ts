@@ -2,7 +2,7 @@
  * kube-scheduler knows nothing of holds, and gives free room to any pending Pod. But it keeps room
  * free for a Pod that is *nominated* for a node, even if that Pod has a gate. So while other Pods
  * wait for kube-scheduler, a hold gets a *stand-in*: a gated Pod of the hold's size that is
- * nominated for the hold's node. ADR 19 has the reasons.
+ * nominated for the hold's node. design/managed-pods.md has the reasons.
  *
  * 1. A preemption creates its stand-in before it evicts (`protect`), and an update before it
  *    deletes the old Pod (`protectSuccessor`).

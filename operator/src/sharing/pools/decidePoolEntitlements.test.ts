@@ -302,7 +302,7 @@ function startOne(roles: readonly RoleSpec[], tasks: readonly Task[]): readonly 
   return undefined;
 }
 
-/** ADR 21 says why the quotas for the whole cluster are left out. */
+/** design/evictions.md says why the quotas for the whole cluster are left out. */
 const poolRoles = anyRoles.map((roles) =>
   roles.map((role) => ({ ...role, guarantees: {}, limits: {} })),
 );

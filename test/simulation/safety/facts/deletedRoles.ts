@@ -8,7 +8,7 @@ import type { FakeApiServer } from '../../../support/fakeApiServer.ts';
 import { isWithin } from './amounts.ts';
 
 // A deleted Role lasts as long as the Quota that was nearest to it and had a limit. No status is read.
-// Source: docs/concepts/namespace-roles.md, "When a Role is deleted".
+// Source: docs/concepts/roles-and-quotas.md, "When a Role is deleted".
 
 type Spec = RoleObject['spec'];
 

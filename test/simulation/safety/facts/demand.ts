@@ -42,7 +42,7 @@ export interface Waiter {
 export const largest = ({ sizes }: Waiter): Amounts =>
   perResource((name) => Math.max(...sizes.map((size) => size[name] ?? 0)));
 
-/** Returns the role of new work that names `role`. Source: docs/concepts/namespace-roles.md. */
+/** Returns the role of new work that names `role`. Source: docs/concepts/roles-and-quotas.md. */
 export function roleIn({ api, roles }: Facts, role: string, name = ''): string {
   if (role !== '*') return role;
   const listing = rolesListing(api, name);
@@ -57,7 +57,7 @@ export function roleIn({ api, roles }: Facts, role: string, name = ''): string {
 /**
  * Whether the next task of a job that names `*` replaces one there: it is no larger, and of no higher
  * tier, than a task that the job has had in `*`, and the job's allowance is not full.
- * Source: docs/concepts/namespace-roles.md.
+ * Source: docs/concepts/roles-and-quotas.md.
  */
 function usesAllowance(facts: Facts, job: JobObject): boolean {
   const { metadata, spec, status = {} } = job;
@@ -118,7 +118,7 @@ export function revisionOf({ spec }: JobObject): string {
 export const countFinished = (pods: readonly PodRecord[]): number =>
   new Set(pods.filter(hasFinished).map((record) => instanceOf(record) ?? record)).size;
 
-/** A job with `perAgent` ignores `instances`, and wants at most one on each node. Source: docs/guide/placement.md. */
+/** A job with `perAgent` ignores `instances`, and wants at most one on each node. Source: docs/guide/jobs.md. */
 const maxInstances = (facts: Facts, { spec }: JobObject, sinceMs: number): number =>
   'perAgent' in spec && spec.perAgent === true
     ? facts.nodeNames.filter((name) => facts.nodeVersions(name, sinceMs).length > 0).length
@@ -187,7 +187,7 @@ function jobWaiter(facts: Facts, owner: string, versions: Versions<JobObject>, s
   const done = isAdhoc ? countFinished(pods.filter((record) => !recentPods.includes(record))) : 0;
   const wanted = Math.max(...recent.map((job) => maxInstances(facts, job, sinceMs)));
   // The extra instance of an update stays until each of the others has its successor.
-  // Source: docs/reference/update-capacity.md.
+  // Source: docs/guide/updates.md.
   const due = new Set(replaced.filter((record) => stopIntent(record) !== 'kill').map(instanceOf));
   for (const record of staying) due.delete(instanceOf(record));
   const waiter: Waiter = {

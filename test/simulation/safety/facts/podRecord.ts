@@ -137,7 +137,7 @@ function readTier(api: FakeApiServer, pod: Pod): string {
   if (isExempt(pod) && !isMezzo(pod))
     return isProductionDatabase(api, pod) ? 'production' : 'preemptible';
   if (isProtectedDatabase(api, pod) && isProductionDatabase(api, pod)) return 'production';
-  // Source: docs/concepts/revocable-capacity.md. The requests of a guest count for more than its label.
+  // Source: docs/guide/oversubscription.md. The requests of a guest count for more than its label.
   const borrows = settingOf(pod, 'tier') === 'revocable' || namedLoanOf(pod) > 0;
   if (borrows && !isMezzo(pod) && !isGated(pod) && !isReleased(pod) && readRequests(pod.spec).cpus)
     return 'preemptible';

@@ -47,7 +47,7 @@ export class Rejections {
     });
   }
 
-  /** Whether the node's first pause has begun since `sinceMs`. Source: docs/reference/broken-nodes.md. */
+  /** Whether the node's first pause has begun since `sinceMs`. Source: docs/guide/batch.md. */
   isNewlyPaused(name: string, sinceMs: number): boolean {
     const countedMs = this.on(name).map(({ amounts: { gpus = 0 }, endedMs = 0 }) =>
       Math.max(endedMs, gpus === ONE_GPU ? 0 : (this.#provenMs.get(gpus) ?? Infinity)),

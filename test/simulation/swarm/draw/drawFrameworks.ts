@@ -1,3 +1,7 @@
+// Lets some jobs run through frameworks that answer within 10 seconds. A framework without REQUEST
+// may waste one preemption for each back-off and wait for two back-offs; if it also lacks
+// `spec.taskSize`, it evicts only for its guarantee, once it has launched a task.
+
 import type { FrameworkHabits } from '../../frameworkJobs.ts';
 import type { JobPlan } from '../../untidy/changes.ts';
 import type { Action } from '../story.ts';

@@ -7,7 +7,7 @@ import type { PodRecord } from '../../safety/facts/podRecord.ts';
  * Whether an update waits for a person, and has reason to: at least two of the nodes that its status
  * blames did get a Pod of the new template, and have been lost since. Nobody approves in a story, so
  * such an update stays paused.
- * Source: docs/reference/update-rules.md, on `AgentsFailing`.
+ * Source: docs/guide/updates.md, on `AgentsFailing`.
  */
 export function isPausedForDeadNodes(facts: Facts, job: ServiceJobObject): boolean {
   const { state, targetHash, lostAgents = [] } = job.status?.update ?? {};

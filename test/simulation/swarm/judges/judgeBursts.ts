@@ -91,7 +91,7 @@ function faultByShares(
 
 /**
  * Returns the scene without the idle GPUs of nodes that may be in quarantine, if there are any.
- * They count in no share. Source: docs/reference/broken-nodes.md.
+ * They count in no share. Source: docs/guide/batch.md.
  */
 function withPausedDevices({ facts }: Rest, scene: Scene): readonly Scene[] {
   const isPaused = (name: string) => facts.rejections.mayBePaused(name, facts.nowMs - facts.lagMs);

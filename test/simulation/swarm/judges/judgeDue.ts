@@ -1,3 +1,6 @@
+// A task, gang, borrower or framework gets free room, and production preempts plain victims. A
+// guarantee comes back, and one simple move happens.
+
 import { isSilent, onlyReclaims } from '../../frameworkJobs.ts';
 import { isGated, isProtectedDatabase, isUnplaced } from '../../guests/guestFacts.ts';
 import { jobNameOf } from '../../guests/guestJobs.ts';

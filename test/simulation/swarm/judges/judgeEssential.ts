@@ -39,7 +39,7 @@ import { hasPlainShares, hasRules } from './plainShares.ts';
 import { historyOf, isHarmed, objectOf, type Rest, recordOf, workloads } from './restScene.ts';
 
 // Judges what essential tasks are owed, and what may not be done to them.
-// Source: docs/concepts/essential.md.
+// Source: docs/concepts/preemption.md.
 
 /** A preemption whose victims still run after this time is decided again. */
 const DECISION_MS = 4000;

@@ -139,7 +139,7 @@ function judgePool(rest: Rest, readings: readonly (readonly View[])[], demand: D
   return isOpen ? { fault: SHORT, excuse: NO_REFERENCE } : worstOf(outcomes);
 }
 
-/** Mezzo evicts nothing for the share of a silent framework. Source: docs/reference/framework-demand.md. */
+/** Mezzo evicts nothing for the share of a silent framework. Source: docs/reference/framework-settings.md. */
 const mayClaimShare = (scene: Scene, { job }: Demand): boolean =>
   job.tier === 'preemptible' &&
   !isSilent(job.framework) &&

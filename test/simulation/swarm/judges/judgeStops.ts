@@ -126,7 +126,7 @@ function isAffordableWaste({ stage: { facts }, editedMs }: Run, job: KubeObject)
   return habitsOf(job)?.sendsNoRequest === true && wasted.length <= 1 + launches / 4;
 }
 
-/** Source: docs/reference/framework-demand.md, "If the framework says nothing". */
+/** Source: docs/reference/framework-settings.md, "If the framework says nothing". */
 function judgeSilentTaker(run: Run, record: PreemptionRecord, owner: KubeObject): void {
   const hasLaunched = run.stage.facts.podsOf(owner.metadata.uid ?? '').length > 0;
   const evicts = record.victims.length + (record.moves?.length ?? 0) > 0;

@@ -47,7 +47,7 @@ const aheadMs = ({ metadata, status }: Pod): number =>
 
 const isKept = ({ metadata }: KubeObject): boolean => metadata.labels?.[LABEL.kept] !== undefined;
 
-/** Source: docs/guide/logs.md. */
+/** Source: docs/guide/console.md. */
 function isKeptWrongly({ api }: Facts, { pod }: PodRecord): boolean {
   const [owner] = pod.metadata.ownerReferences ?? [];
   if (!isKept(pod) || owner === undefined) return false;

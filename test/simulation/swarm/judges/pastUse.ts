@@ -7,7 +7,7 @@ import { pronounce } from './judge.ts';
 import { type Rest, readRest } from './restScene.ts';
 
 // Past use, worked out from the lives of the Pods in a cluster without Pools.
-// Source: docs/concepts/past-use.md.
+// Source: docs/concepts/sharing.md.
 
 /** A whole task is rounded, and the factors have moved on since it was reclaimed. */
 const SLACK_CPUS = 1400;

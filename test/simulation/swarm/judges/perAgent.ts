@@ -5,7 +5,7 @@ import type { Scene, SharedJob } from '../../sharing/scene.ts';
 import { type Agent, matches } from '../../untidy/cluster.ts';
 import { nodeFaults } from '../../untidy/reference.ts';
 
-// Source: docs/guide/placement.md, "Run one instance per node", and docs/guide/batch.md.
+// Source: docs/guide/jobs.md, "Run one instance per node", and docs/guide/batch.md.
 
 interface Stored {
   readonly uid: string | undefined;

@@ -1,3 +1,6 @@
+// No Reservation gets a closed node, an update keeps to its budget of failures, and a protected
+// Deployment keeps its room in a rollout.
+
 import { equalJson } from '../../../../common/model/hash.ts';
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import {

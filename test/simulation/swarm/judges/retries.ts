@@ -11,7 +11,7 @@ import { type Agent, type Cluster, type Job, waitingCount } from '../../untidy/c
 import { fits } from '../../untidy/reference.ts';
 import { historyOf, type Rest } from './restScene.ts';
 
-// The wait of a retry for another node, from Pods and specs. Source: docs/reference/broken-nodes.md.
+// The wait of a retry for another node, from Pods and specs. Source: docs/guide/batch.md.
 
 const RETRY_WAIT_MS = 3_600_000;
 

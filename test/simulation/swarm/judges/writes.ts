@@ -1,3 +1,6 @@
+// No object is rewritten without end, no foreign Pod is changed, and no wanted Pod is stopped. Only
+// finished jobs succeed, and each scheduled time has one run.
+
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';

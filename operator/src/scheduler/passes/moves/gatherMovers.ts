@@ -139,7 +139,7 @@ export function gatherMovers(
     const mover = moverOf(workload, task, claims);
     if (mover === undefined) {
       const setting = task.pod.guest ? GUEST_SETTING.movable : 'spec.movable';
-      return { why: `may not move (see ${setting} in docs/concepts/moves.md)` };
+      return { why: `may not move (see ${setting} in docs/concepts/large-pods.md)` };
     }
     if (!isReady(task)) return { why: 'may not move while it is not ready' };
     const rest = restOf(recentMovesOf(workload, clock.nowMs()), task, tried);
