@@ -968,7 +968,7 @@ spec:
                                   maxLength: 253
                             x-kubernetes-list-type: atomic
                           moves:
-                            description: 'For the rule Move: the tasks that are migrated.'
+                            description: 'For the rule Move: the tasks that are moved.'
                             type: array
                             maxItems: 8
                             items:
@@ -986,7 +986,7 @@ spec:
                                 - order
                               properties:
                                 pod:
-                                  description: 'Pod that is migrated: namespace/name.'
+                                  description: 'Pod that is moved: namespace/name.'
                                   type: string
                                   maxLength: 512
                                 from:
@@ -1005,7 +1005,7 @@ spec:
                                   minimum: 0
                                   maximum: 2147483647
                                 uid:
-                                  description: Uid of the Pod that is migrated.
+                                  description: Uid of the Pod that is moved.
                                   type: string
                                   maxLength: 64
                                 job:
@@ -1052,7 +1052,7 @@ spec:
                                     - StopFirst
                             x-kubernetes-list-type: atomic
                           readyBy:
-                            description: When Mezzo abandons a migration, unless all its tasks are being stopped by then.
+                            description: When Mezzo abandons a move, unless all its tasks are being stopped by then.
                             type: string
                             maxLength: 64
                           resources:
@@ -1064,7 +1064,7 @@ spec:
                               type: string
                               maxLength: 32
                           holdEnded:
-                            description: True if a migration is still open, but its capacity is no longer reserved.
+                            description: True if a move is still open, but its capacity is no longer reserved.
                             type: boolean
                           quotaRole:
                             description: >-
@@ -1098,8 +1098,8 @@ spec:
                             description: >-
                               VictimStuck if the preemption was abandoned because a victim does not terminate.
                               PreemptionBlocked if a dry run was refused before any eviction.
-                              ReplacementFailed if a migration was abandoned because a task could not be
-                              replaced. Otherwise unset.
+                              ReplacementFailed if a move was abandoned because a task could not be replaced.
+                              Otherwise unset.
                             type: string
                             maxLength: 64
                           message:
@@ -1191,7 +1191,7 @@ spec:
                                   maxLength: 253
                             x-kubernetes-list-type: atomic
                           moves:
-                            description: 'For the rule Move: the tasks that are migrated.'
+                            description: 'For the rule Move: the tasks that are moved.'
                             type: array
                             maxItems: 8
                             items:
@@ -1209,7 +1209,7 @@ spec:
                                 - order
                               properties:
                                 pod:
-                                  description: 'Pod that is migrated: namespace/name.'
+                                  description: 'Pod that is moved: namespace/name.'
                                   type: string
                                   maxLength: 512
                                 from:
@@ -1228,7 +1228,7 @@ spec:
                                   minimum: 0
                                   maximum: 2147483647
                                 uid:
-                                  description: Uid of the Pod that is migrated.
+                                  description: Uid of the Pod that is moved.
                                   type: string
                                   maxLength: 64
                                 job:
@@ -1275,7 +1275,7 @@ spec:
                                     - StopFirst
                             x-kubernetes-list-type: atomic
                           readyBy:
-                            description: When Mezzo abandons a migration, unless all its tasks are being stopped by then.
+                            description: When Mezzo abandons a move, unless all its tasks are being stopped by then.
                             type: string
                             maxLength: 64
                           resources:
@@ -1287,7 +1287,7 @@ spec:
                               type: string
                               maxLength: 32
                           holdEnded:
-                            description: True if a migration is still open, but its capacity is no longer reserved.
+                            description: True if a move is still open, but its capacity is no longer reserved.
                             type: boolean
                           quotaRole:
                             description: >-
@@ -1321,8 +1321,8 @@ spec:
                             description: >-
                               VictimStuck if the preemption was abandoned because a victim does not terminate.
                               PreemptionBlocked if a dry run was refused before any eviction.
-                              ReplacementFailed if a migration was abandoned because a task could not be
-                              replaced. Otherwise unset.
+                              ReplacementFailed if a move was abandoned because a task could not be replaced.
+                              Otherwise unset.
                             type: string
                             maxLength: 64
                           message:
@@ -1336,8 +1336,8 @@ spec:
                       x-kubernetes-list-type: atomic
                     burst:
                       description: >-
-                        A temporary excess: a period in which a workload larger than its role's fair share is
-                        not evicted for the fair shares of the roles that had used more.
+                        A burst: a period in which a workload larger than its role's fair share is not evicted
+                        for the fair shares of the roles that had used more.
                       type: object
                       required:
                         - phase
@@ -1383,7 +1383,7 @@ spec:
                           type: string
                           maxLength: 64
                         until:
-                          description: When the temporary excess ends, unless the workload starts or ends before then.
+                          description: When the burst ends, unless the workload starts or ends before then.
                           type: string
                           maxLength: 64
                         against:

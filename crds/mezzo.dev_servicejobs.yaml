@@ -1820,10 +1820,10 @@ spec:
                   x-kubernetes-list-type: atomic
                 movable:
                   description: >-
-                    Whether Mezzo may migrate tasks to other nodes to free capacity, if migrations are on. If
-                    omitted, only a service without claims or a gang is migrated, and its new instance is
-                    ready before the old one stops. If true, batch tasks, gang members and tasks with claims
-                    are migrated too, and may stop first. If false, no task is migrated.
+                    Whether Mezzo may move tasks to other nodes to free capacity, if moves are on. If omitted,
+                    only a service without claims or a gang is moved, and its new instance is ready before the
+                    old one stops. If true, batch tasks, gang members and tasks with claims are moved too, and
+                    may stop first. If false, no task is moved.
                   type: boolean
                 gang:
                   description: Runs at least minCount instances together, or none.
@@ -3011,7 +3011,7 @@ spec:
                               maxLength: 253
                         x-kubernetes-list-type: atomic
                       moves:
-                        description: 'For the rule Move: the tasks that are migrated.'
+                        description: 'For the rule Move: the tasks that are moved.'
                         type: array
                         maxItems: 8
                         items:
@@ -3029,7 +3029,7 @@ spec:
                             - order
                           properties:
                             pod:
-                              description: 'Pod that is migrated: namespace/name.'
+                              description: 'Pod that is moved: namespace/name.'
                               type: string
                               maxLength: 512
                             from:
@@ -3048,7 +3048,7 @@ spec:
                               minimum: 0
                               maximum: 2147483647
                             uid:
-                              description: Uid of the Pod that is migrated.
+                              description: Uid of the Pod that is moved.
                               type: string
                               maxLength: 64
                             job:
@@ -3095,7 +3095,7 @@ spec:
                                 - StopFirst
                         x-kubernetes-list-type: atomic
                       readyBy:
-                        description: When Mezzo abandons a migration, unless all its tasks are being stopped by then.
+                        description: When Mezzo abandons a move, unless all its tasks are being stopped by then.
                         type: string
                         maxLength: 64
                       resources:
@@ -3107,7 +3107,7 @@ spec:
                           type: string
                           maxLength: 32
                       holdEnded:
-                        description: True if a migration is still open, but its capacity is no longer reserved.
+                        description: True if a move is still open, but its capacity is no longer reserved.
                         type: boolean
                       quotaRole:
                         description: >-
@@ -3141,7 +3141,7 @@ spec:
                         description: >-
                           VictimStuck if the preemption was abandoned because a victim does not terminate.
                           PreemptionBlocked if a dry run was refused before any eviction. ReplacementFailed if
-                          a migration was abandoned because a task could not be replaced. Otherwise unset.
+                          a move was abandoned because a task could not be replaced. Otherwise unset.
                         type: string
                         maxLength: 64
                       message:
@@ -3151,8 +3151,8 @@ spec:
                   x-kubernetes-list-type: atomic
                 burst:
                   description: >-
-                    A temporary excess: a period in which a workload larger than its role's fair share is not
-                    evicted for the fair shares of the roles that had used more.
+                    A burst: a period in which a workload larger than its role's fair share is not evicted for
+                    the fair shares of the roles that had used more.
                   type: object
                   required:
                     - phase
@@ -3198,7 +3198,7 @@ spec:
                       type: string
                       maxLength: 64
                     until:
-                      description: When the temporary excess ends, unless the workload starts or ends before then.
+                      description: When the burst ends, unless the workload starts or ends before then.
                       type: string
                       maxLength: 64
                     against:
@@ -3356,8 +3356,8 @@ spec:
                   x-kubernetes-list-type: atomic
                 moves:
                   description: >-
-                    The latest migrations of the workload's tasks, including abandoned ones. Such a task is
-                    not migrated again for an hour.
+                    The latest moves of the workload's tasks, including abandoned ones. Such a task is not
+                    moved again for an hour.
                   type: array
                   maxItems: 64
                   items:
@@ -3372,7 +3372,7 @@ spec:
                       - at
                     properties:
                       pod:
-                        description: 'Pod that is migrated: namespace/name.'
+                        description: 'Pod that is moved: namespace/name.'
                         type: string
                         maxLength: 512
                       from:
@@ -3395,11 +3395,11 @@ spec:
                         type: string
                         maxLength: 253
                       by:
-                        description: 'Job for which the Pod is migrated: kind/namespace/name.'
+                        description: 'Job for which the Pod is moved: kind/namespace/name.'
                         type: string
                         maxLength: 512
                       at:
-                        description: When the migration began.
+                        description: When the move began.
                         type: string
                         maxLength: 64
                   x-kubernetes-list-type: atomic

@@ -32,7 +32,7 @@ If a permission is missing or the operator is down, the command lists the checks
 const ADMISSION = `## Before you make a namespace managed
 
 \`mezzo doctor --admit NAMESPACE…\` shows what the label \`mezzo.dev/admit=true\` would do. For each owner, it counts the Pods that Mezzo could evict. It shows separately how many of them
-are [protected](../concepts/preemption.md#essential-and-spare-pods), which the output calls essential, and how many are not, which it calls spare. It also lists the Pods that would be evicted now. These can be Pods of
+are [essential](../concepts/preemption.md#essential-and-spare-pods), and how many are spare. It also lists the Pods that would be evicted now. These can be Pods of
 the namespaces that you name, or Pods elsewhere that would be evicted for the pending Pods of those namespaces.
 
 The operator makes this prediction with the rules by which it preempts, so the operator must be running. The prediction assumes that all delays are over. It cannot know what a framework wants that sends no REQUEST,

@@ -41,12 +41,12 @@ export const SCHEDULING_REASONS = [
       TaskPreempted:
         'A Pod of this workload was evicted for another workload. See `status.preempted`.',
       MoveStarted: 'Mezzo is migrating other Pods to free capacity for this workload.',
-      MoveCompleted: 'The instance got the capacity that the migration freed.',
-      MoveAbandoned: 'Mezzo gave up the migration. The message says why.',
+      MoveCompleted: 'The instance got the capacity that the move freed.',
+      MoveAbandoned: 'Mezzo gave up the move. The message says why.',
       MoveBlocked:
         'The API server refuses to evict a Pod that Mezzo wants to migrate. Mezzo tries again.',
       ReplacementFailed:
-        'Mezzo gave up a migration, because a Pod could not be replaced in time. Examine the workload of that Pod. This reason appears only in `status.preemptions`.',
+        'Mezzo gave up a move, because a Pod could not be replaced in time. Examine the workload of that Pod. This reason appears only in `status.preemptions`.',
       TaskMoving:
         'A Pod of this workload is in the way of another workload. Mezzo has reserved capacity for the Pod on another node, and is about to migrate it. See `status.moves`.',
       TaskMoved:
@@ -58,9 +58,9 @@ export const SCHEDULING_REASONS = [
       GatheringMoved:
         'The capacity that was reserved for a large Pod or a gang stopped growing. Mezzo has released it, and tries other nodes.',
       BurstStarted:
-        "A temporary excess has begun: a workload that is larger than its role's fair share has started. Until the time in the message, the roles that had used more cannot evict it for their fair shares.",
+        "A burst has begun: a workload that is larger than its role's fair share has started. Until the time in the message, the roles that had used more cannot evict it for their fair shares.",
       BurstEnded:
-        'The temporary excess has ended. Its time is over, the workload has stopped, a role that did not have to wait took the capacity, or the capacity was lost or did not become free in time.',
+        'The burst has ended. Its time is over, the workload has stopped, a role that did not have to wait took the capacity, or the capacity was lost or did not become free in time.',
       NodesRequested:
         'Mezzo has created placeholder Pods, so that a node autoscaler adds nodes for this workload. Without an autoscaler, they have no effect.',
       NodesOverdue:

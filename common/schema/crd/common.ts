@@ -310,13 +310,13 @@ export const PreemptionRecord = z.object({
     ),
   moves: TaskMoves,
   readyBy: time(
-    'When Mezzo abandons a migration, unless all its tasks are being stopped by then.',
+    'When Mezzo abandons a move, unless all its tasks are being stopped by then.',
   ).optional(),
   resources: ResourceAmounts.describe('Capacity that is freed and reserved.'),
   holdEnded: z
     .boolean()
     .optional()
-    .describe('True if a migration is still open, but its capacity is no longer reserved.'),
+    .describe('True if a move is still open, but its capacity is no longer reserved.'),
   quotaRole: text(
     253,
     "Set if the instance needs the rest of this role's quota. Until the instance is placed, no task that it could preempt starts in this role or its sub-roles.",
@@ -330,7 +330,7 @@ export const PreemptionRecord = z.object({
   shareAfter: text(32, "Dominant share of the preemptor's role after the preemption.").optional(),
   reason: text(
     64,
-    'VictimStuck if the preemption was abandoned because a victim does not terminate. PreemptionBlocked if a dry run was refused before any eviction. ReplacementFailed if a migration was abandoned because a task could not be replaced. Otherwise unset.',
+    'VictimStuck if the preemption was abandoned because a victim does not terminate. PreemptionBlocked if a dry run was refused before any eviction. ReplacementFailed if a move was abandoned because a task could not be replaced. Otherwise unset.',
   ).optional(),
   message: text(1024, 'Human-readable details.').optional(),
 });

@@ -58,7 +58,7 @@ export const BurstRecord = z
     ),
     tasks: z.int().min(1).max(1_000_000).describe('Number of tasks that need these resources.'),
     since: time('When the phase began.'),
-    until: time('When the temporary excess ends, unless the workload starts or ends before then.'),
+    until: time('When the burst ends, unless the workload starts or ends before then.'),
     against: z
       .array(text(255, 'Path of a role.'))
       .max(MAX_ROLES_AHEAD)
@@ -76,7 +76,7 @@ export const BurstRecord = z
     ).optional(),
   })
   .describe(
-    "A temporary excess: a period in which a workload larger than its role's fair share is not evicted for the fair shares of the roles that had used more.",
+    "A burst: a period in which a workload larger than its role's fair share is not evicted for the fair shares of the roles that had used more.",
   );
 
 export type Burst = z.infer<typeof BurstRecord>;

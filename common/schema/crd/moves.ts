@@ -12,11 +12,11 @@ export const Movable = z
   .boolean()
   .optional()
   .describe(
-    'Whether Mezzo may migrate tasks to other nodes to free capacity, if migrations are on. If omitted, only a service without claims or a gang is migrated, and its new instance is ready before the old one stops. If true, batch tasks, gang members and tasks with claims are migrated too, and may stop first. If false, no task is migrated.',
+    'Whether Mezzo may move tasks to other nodes to free capacity, if moves are on. If omitted, only a service without claims or a gang is moved, and its new instance is ready before the old one stops. If true, batch tasks, gang members and tasks with claims are moved too, and may stop first. If false, no task is moved.',
   );
 
 const ROUTE = {
-  pod: text(512, 'Pod that is migrated: namespace/name.'),
+  pod: text(512, 'Pod that is moved: namespace/name.'),
   from: text(253, 'Node of that Pod.'),
   to: text(253, 'Node on which capacity is reserved for the replacement Pod.'),
   instance: count(
@@ -26,7 +26,7 @@ const ROUTE = {
 
 export const TaskMoveRecord = z.object({
   ...ROUTE,
-  uid: text(64, 'Uid of the Pod that is migrated.'),
+  uid: text(64, 'Uid of the Pod that is moved.'),
   job: text(512, 'Job of that Pod: kind/namespace/name.'),
   role: text(253, 'Role of that job.'),
   generation: count('An ended task of a lower generation does not count as the replacement.'),
@@ -46,7 +46,7 @@ export const TaskMoves = z
   .array(TaskMoveRecord)
   .max(MAX_MOVED_PER_INSTANCE)
   .optional()
-  .meta(kube({ description: 'For the rule Move: the tasks that are migrated.', list: 'atomic' }));
+  .meta(kube({ description: 'For the rule Move: the tasks that are moved.', list: 'atomic' }));
 
 export const RecentMoveRecord = z.object({
   ...ROUTE,
@@ -54,8 +54,8 @@ export const RecentMoveRecord = z.object({
     253,
     'Id of the record in status.preemptions of the waiting job, which has the outcome.',
   ),
-  by: text(512, 'Job for which the Pod is migrated: kind/namespace/name.'),
-  at: time('When the migration began.'),
+  by: text(512, 'Job for which the Pod is moved: kind/namespace/name.'),
+  at: time('When the move began.'),
 });
 
 export const RecentMoves = z
@@ -65,7 +65,7 @@ export const RecentMoves = z
   .meta(
     kube({
       description:
-        "The latest migrations of the workload's tasks, including abandoned ones. Such a task is not migrated again for an hour.",
+        "The latest moves of the workload's tasks, including abandoned ones. Such a task is not moved again for an hour.",
       list: 'atomic',
     }),
   );

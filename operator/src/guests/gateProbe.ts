@@ -36,7 +36,8 @@ const LOG_LINES = {
   gated: { level: 'info', message: 'the gate works: a new Pod waits for Mezzo' },
   failed: {
     level: 'error',
-    message: 'the gate fails: new Pods pass without it or are refused; see runbook MezzoGateFails',
+    message:
+      'the gate fails: new Pods pass without it or are refused; see docs/guide/alerts.md#mezzogatefails',
   },
   inconclusive: {
     level: 'warn',

@@ -26,7 +26,7 @@ const ON_NAMESPACES: KeySection = {
     [
       'tier',
       'label',
-      "With `preemptible`, other roles' fair shares and production Pods may also evict the namespace's [protected Pods](../concepts/preemption.md#essential-and-spare-pods).",
+      "With `preemptible`, other roles' fair shares and production Pods may also evict the namespace's [essential Pods](../concepts/preemption.md#essential-and-spare-pods).",
     ],
     [
       'queues',

@@ -94,7 +94,7 @@ export const OTHER_CODES: readonly ReasonSection[] = [
       TierAboveVictims:
         'A production Pod needed the capacity, and the evicted Pod had a lower tier.',
       PriorityWithinRole:
-        'A Pod of the same role and tier needed the capacity. That Pod had a higher priority, or it was [protected](../concepts/preemption.md#essential-and-spare-pods) and the evicted Pod was not.',
+        'A Pod of the same role and tier needed the capacity. That Pod had a higher priority, or it was [essential](../concepts/preemption.md#essential-and-spare-pods) and the evicted Pod was not.',
       ReclaimGuarantee: 'Another role took back its guarantee.',
       ReclaimFairShare: 'Another role took back its fair share.',
       OwnerNeedsCpu:

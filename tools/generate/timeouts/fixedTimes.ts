@@ -94,9 +94,9 @@ export const FIXED_TIMES: readonly TimeSection[] = [
       ],
       [
         decideBurst.PHASE.shortestMs,
-        'The shortest time for which a workload may keep running as a temporary excess over its fair share.',
+        'The shortest time for which a workload may keep running as a burst over its fair share.',
       ],
-      [decideBurst.PHASE.longestMs, 'The longest time of each phase of a temporary excess.'],
+      [decideBurst.PHASE.longestMs, 'The longest time of each phase of a burst.'],
       [
         victimOrder.MAX_WAIT_MS,
         'Preemption avoids victims that may take longer than this to stop, if it has other choices.',
@@ -120,13 +120,13 @@ export const FIXED_TIMES: readonly TimeSection[] = [
       ],
       [
         reviewMoves.STEADY_MS,
-        'In the migration of a ServiceJob, the new Pod must be ready for this long before Mezzo evicts the old Pod.',
+        'In the move of a ServiceJob, the new Pod must be ready for this long before Mezzo evicts the old Pod.',
       ],
-      [gatherMovers.REST_MS, 'A Pod is migrated at most once in this time.'],
-      [movePasses.PATIENCE_MS.usual, 'All Pods of one migration must be evicted within this time.'],
+      [gatherMovers.REST_MS, 'A Pod is moved at most once in this time.'],
+      [movePasses.PATIENCE_MS.usual, 'All Pods of one move must be evicted within this time.'],
       [
         movePasses.PATIENCE_MS.beforePreemption,
-        'If the waiting Pod could preempt instead, the migration must succeed within this time.',
+        'If the waiting Pod could preempt instead, the move must succeed within this time.',
       ],
       [
         revoker.MEMORY_GRACE_SECONDS * SECOND_MS,

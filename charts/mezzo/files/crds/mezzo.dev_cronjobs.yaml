@@ -2019,11 +2019,10 @@ spec:
                           x-kubernetes-list-type: atomic
                         movable:
                           description: >-
-                            Whether Mezzo may migrate tasks to other nodes to free capacity, if migrations are
-                            on. If omitted, only a service without claims or a gang is migrated, and its new
-                            instance is ready before the old one stops. If true, batch tasks, gang members and
-                            tasks with claims are migrated too, and may stop first. If false, no task is
-                            migrated.
+                            Whether Mezzo may move tasks to other nodes to free capacity, if moves are on. If
+                            omitted, only a service without claims or a gang is moved, and its new instance is
+                            ready before the old one stops. If true, batch tasks, gang members and tasks with
+                            claims are moved too, and may stop first. If false, no task is moved.
                           type: boolean
                         gang:
                           description: Runs at least minCount instances together, or none.

@@ -132,7 +132,7 @@ export const SHARING_CHECKS: readonly Check[] = [
     name: 'EssentialPodsKeepRoom',
     severity: 'warning',
     problem:
-      'Workloads do not get their fair share or capacity back, because protected Pods hold it.',
+      'Workloads do not get their fair share or capacity back, because essential Pods hold it.',
     remedy:
       'Add nodes, or label the namespace of those Pods `mezzo.dev/tier=preemptible`, which can take its services to 0. The label does not affect a PodDisruptionBudget: reclaim for a fair share never uses the last disruption that a budget allows, so relax such a budget too.',
     needs: ['statuses', 'work'],

@@ -67,7 +67,7 @@ export const UPGRADE_CHECKS: readonly Check[] = [
     name: 'ShareFilledByProtectedPods',
     severity: 'warning',
     problem:
-      'Protected Pods fill the fair shares of these roles. After the upgrade from 0.6.0, their rollouts and drained Pods evict nothing of other roles, and wait until a Pod ends.',
+      'Essential Pods fill the fair shares of these roles. After the upgrade from 0.6.0, their rollouts and drained Pods evict nothing of other roles, and wait until a Pod ends.',
     remedy:
       'If no Pod on your cluster ends by itself, give each role a guarantee that covers one more Pod, or set `maxUnavailable: 1`.',
     needs: ['roles', 'pods', 'work'],
