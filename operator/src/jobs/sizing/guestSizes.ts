@@ -23,7 +23,10 @@ export class GuestSizes {
     });
   }
 
-  /** Returns the sizes in the owner's series with the most Pods. In a tie, workers win over leaders. */
+  /**
+   * Returns the sizes in the owner's series with the most Pods. In a tie, the key that comes last
+   * alphabetically wins, so that workers win over leaders.
+   */
   of(owner: string): readonly Size[] {
     const all = this.#byOwner.get(owner) ?? [];
     if (all.length < 2) return all;

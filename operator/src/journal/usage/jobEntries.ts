@@ -2,7 +2,10 @@ import type { UsagePeriod } from '../../../../common/model/usageRows.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import { folded, type HourRow, rounded } from './hourTable.ts';
 
-/** The number of jobs that keep a row of their own in the entry of an hour or a day. */
+/**
+ * The number of jobs that keep a row of their own in the entry of an hour or a day. With the sums
+ * of the other jobs, an entry has at most twice this many rows, plus one for each role.
+ */
 export const MAX_JOBS = 2_000;
 
 /** Returns the rows as an entry stores them. */
