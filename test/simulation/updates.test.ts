@@ -300,7 +300,7 @@ describe('an update with a surge instance', () => {
   test('reports that it is blocked if there is no spare capacity and spec.sla.minAvailable does not allow any instance to stop', async () => {
     const shop = await Shop.updatingTo('good:2', { instances: 16, sla: { minAvailable: 16 } });
     await shop.untilReason('UpdateHeld');
-    await shop.untilReport('agents');
+    await shop.untilReport('nodes');
     expect(shop.report).toContain(
       'spec.sla.minAvailable 16 allows no working instance to be stopped, and an extra instance has found no capacity; lower minAvailable, or free capacity: none of',
     );
