@@ -24,9 +24,10 @@ export interface ActuatorStep {
   readonly eviction: EvictionRequest | undefined;
 }
 
+/** No borrower needs more than this for its probes, however large the machine is. */
 const MAX_FLOOR_MILLIS = 100;
 /**
- * Share of the machine that all borrowers together keep. It is not zero, because probes must respond
+ * Share of the machine that is divided into the floors. It is not zero, because probes must respond
  * and a thread that holds a kernel lock must be able to release it.
  */
 const FLOOR_PERCENT = 2;
