@@ -114,8 +114,12 @@ function enter(who: Session): void {
 
 /** All tabs of a browser share one login. The message also reaches the tab that sends it. */
 const TABS = 'mezzo.session';
-// oxlint-disable-next-line unicorn/require-post-message-target-origin -- A channel has no target.
-const tellTabs = (news: 'in' | 'out'): void => new BroadcastChannel(TABS).postMessage(news);
+function tellTabs(news: 'in' | 'out'): void {
+  const tabs = new BroadcastChannel(TABS);
+  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- A channel has no target.
+  tabs.postMessage(news);
+  tabs.close();
+}
 
 /** Keeps this tab in step with the session, which may end while the tab is hidden or left. */
 export function followSession(): void {
