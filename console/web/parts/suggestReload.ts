@@ -5,4 +5,6 @@ import { showToast } from '../actions/showToast.ts';
  * an upgrade has replaced the server's files.
  */
 export const suggestReload = (): void =>
-  showToast('Part of the page failed to load. Reload the page: the console may have been upgraded');
+  void showToast(
+    'Part of the page failed to load. Reload the page: the console may have been upgraded',
+  );
