@@ -16,6 +16,8 @@ import type { Stage } from './crd/stage.ts';
 
 export { API_VERSION, GROUP, VERSION } from './apiGroup.ts';
 
+// The annotation lets a bundle leave out the kinds that its program does not use.
+/* @__NO_SIDE_EFFECTS__ */
 const mezzo = (plural: string, kind: string, namespaced: boolean): ResourceRef => ({
   group: GROUP,
   version: VERSION,
