@@ -219,7 +219,8 @@ function verdictOf(run: RunView, nowMs: number): Verdict | undefined {
   }
   if (run.hasStarted || run.state === 'ended') return { ...verdict, kind: 'fine' };
   if (end === undefined || end.reason === WAITING) return undefined;
-  // A run that was created or placed late needs as long for its next step as any other.
+  // Lateness counts from the last of these times. Otherwise a run that began late would be reported
+  // as unable to start while its container is still being created.
   const dueMs = Math.max(
     run.scheduledMs,
     run.createdMs,
