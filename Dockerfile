@@ -33,7 +33,7 @@ COPY --from=build /src/dist/console-pages /app/console-pages
 COPY package.json /app/package.json
 COPY --from=build /src/dist/licenses /licenses
 COPY LICENSE /licenses/LICENSE
-ARG VERSION=0.6.0
+ARG VERSION=0.7.0
 # The sources are copied without their history: --build-arg REVISION="$(git rev-parse HEAD)"
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="Mezzo" \

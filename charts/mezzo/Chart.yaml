@@ -4,8 +4,8 @@ description: >-
   A Mesos-style offer layer on Kubernetes: two-level scheduling with roles, quotas, reservations and revocable
   capacity, a job scheduler, and the Mesos v1 scheduler HTTP API.
 type: application
-version: 0.6.0
-appVersion: 0.6.0
+version: 0.7.0
+appVersion: 0.7.0
 # selectableFields in the CRDs and node-bound service account tokens are on by default from 1.31.
 kubeVersion: '>=1.31.0-0'
 keywords:
