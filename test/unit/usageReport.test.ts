@@ -98,7 +98,7 @@ test('names the whole time without usage around a gap, but no idle time and no g
   const { text, data } = await usageReport(ask, FEBRUARY, {});
   const [from, to] = ['2026-02-10T01:00:00Z', '2026-02-10T01:50:00Z'];
   expect(data).toMatchObject({ missing: [{ from, to, seconds: 3_000 }] });
-  expect(text).toContain(`no usage for 3000 s, from ${from} to ${to}`);
+  expect(text).toContain(`no usage for 50m, from ${from} to ${to}`);
 });
 
 const START = ['2026-02-01T00:00:00Z', '2026-02-10T00:00:00Z'];
@@ -115,9 +115,10 @@ test.each([
     await usageReport(ask, FEBRUARY, {}),
     await usageReport(ask, FEBRUARY, 'csv'),
   ];
-  const named = [...table.text.matchAll(/no usage for (\d+) s, from (\S+) to (\S+)/g)];
-  expect(named.map((match) => match.slice(2))).toEqual(holes);
-  expect(csv.text.split(',').at(-1)).toBe(named[0]?.[1] ?? '0');
+  const named = [...table.text.matchAll(/no usage for \d+[dhms], from (\S+) to (\S+)/g)];
+  expect(named.map((match) => match.slice(1))).toEqual(holes);
+  const [fromMs = 0, toMs = 0] = (holes[0] ?? []).map((at) => Date.parse(at));
+  expect(csv.text.split(',').at(-1)).toBe(`${(toMs - fromMs) / 1000}`);
 });
 
 test('the table fits a narrow terminal', async () => {

@@ -12,7 +12,7 @@ import {
 import type { UsageGrouping, UsageReport } from '../../../common/schema/http/usageReport.ts';
 import { type Answer, type CommandEntry, type Options, UsageError } from '../command.ts';
 import { type Ask, OLD_OPERATOR, OPERATOR_OPTIONS, withOperator } from '../operator/askOperator.ts';
-import { type Column, formatTable, type TableStyle } from '../table.ts';
+import { type Column, formatTable, spanText, type TableStyle } from '../table.ts';
 import { wrap } from '../terminal.ts';
 import { formatCsv } from './formatCsv.ts';
 import { iso, periodOf } from './usagePeriod.ts';
@@ -165,7 +165,7 @@ export async function usageReport(
   }
   const holes = missing.map(
     (hole) =>
-      `the report is incomplete: no usage for ${hole.seconds} s, from ${hole.from} to ${hole.to}`,
+      `the report is incomplete: no usage for ${spanText(hole.seconds)}, from ${hole.from} to ${hole.to}`,
   );
   if (rows.length === 0) {
     const none = `the journal has no matching usage that you may see from ${from} to ${to}`;

@@ -102,8 +102,9 @@ test('mezzo usage prints what it printed from the journal of 11a7ca72d', async (
   await cluster.stop();
   // That release did not say that its journal began in the middle of the month.
   const gap =
-    'the report is incomplete: no usage for 265360 s, from 2027-01-01T00:00:00Z to 2027-01-04T01:42:39Z\n';
+    'the report is incomplete: no usage for 3d, from 2027-01-01T00:00:00Z to 2027-01-04T01:42:39Z\n';
   expect(written(answer, undefined)).toBe(`${printed}${gap}`);
+  expect(answer.data).toMatchObject({ missing: [{ seconds: 265_360 }] });
 });
 
 test('the leader records the usage that 7d3f41466 handed over, and only once', async () => {
