@@ -111,7 +111,7 @@ describe('limits', () => {
     [undefined, { cpus: '' }, /^nothing is changed/],
     [LIMITED, { cpus: '100', mem: '64Gi' }, /^nothing is changed/],
     [LIMITED, { cpus: 'many' }, /^cpus must be an amount/],
-    [undefined, { cpus: '3' }, /holds more cpus/],
+    [undefined, { cpus: '3' }, /holds more cpus than that; enter a higher limit/],
     [GUARANTEED, { cpus: '94' }, /below its guarantee/],
     [LIMITED, { cpus: '', mem: '' }, /would be empty/],
   ])('of %j refuse %j with a reason', (spec, values, reason) => {

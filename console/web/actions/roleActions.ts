@@ -101,7 +101,7 @@ export function limitAction({ row, quota, roles, total }: LimitFacts): Action {
     if (below(guarantees))
       return `the limit of ${below(guarantees)} must not be below its guarantee`;
     const low = below(consumed) && `the role holds more ${below(consumed)} than that`;
-    if (low && !quota) return `${low}; the first limit must not be below current consumption`;
+    if (low && !quota) return `${low}; enter a higher limit, or stop Pods first`;
     // A limit that remained under the Kubernetes name would still apply.
     const isRenamed = changed.includes('gpus') && quota?.spec.limits?.[KUBE_GPU] !== undefined;
     // A Quota may lack `limits`, but may not have an empty map there.

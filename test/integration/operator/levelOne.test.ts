@@ -121,7 +121,7 @@ describe('a Quota', () => {
       reason: 'LimitBelowConsumption',
     });
     expect(condition.message).toBe(
-      'limits.cpus 1 is below the 1800m that eng consumes; free 800m first, or set spec.force: no new task then starts above the limit, and reclaim or a higher priority may evict the excess. Until then generation 1 stays in effect (status.inEffect).',
+      'limits.cpus 1 is below the 1800m that role eng already consumes; raise the limit, free 800m cpus (for example by stopping Pods), or set spec.force to true, which lets Mezzo evict the excess for Pods that wait. Mezzo accepts the new amounts as soon as they fit. Until then the previous ones apply: limits.cpus 3.',
     );
     const columns = await all.cluster.kubectl(['get', 'mquota', 'eng', '-o', 'wide']);
     expect(columns).toMatch(/eng +eng +3 +1800m .* False +False +LimitBelowConsumption/);

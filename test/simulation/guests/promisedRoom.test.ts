@@ -47,7 +47,7 @@ test('a refused limit costs its role no Pod, and the advice to force it says tha
   await world.pass(60);
   expect(old.running).toHaveLength(2);
   expect(world.conditionOf(QUOTAS, 'batch')?.message).toMatch(
-    /set spec.force: .* reclaim .* may evict the excess/,
+    /set spec.force to true, which lets Mezzo evict the excess/,
   );
   world.quota('batch', { limits: { cpus: 1 }, force: true });
   await world.until(() => job.running.length === 3, 60);

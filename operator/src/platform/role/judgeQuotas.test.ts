@@ -69,7 +69,7 @@ describe('a limit', () => {
       'below the consumption is refused',
       { quotas: { eng: { limits: '3' } }, consumed },
       {
-        eng: 'LimitBelowConsumption: limits.cpus 3 is below the 5 that eng consumes; free 2 first, or set spec.force: no new task then starts above the limit, and reclaim or a higher priority may evict the excess',
+        eng: 'LimitBelowConsumption: limits.cpus 3 is below the 5 that role eng already consumes; raise the limit, free 2 cpus (for example by stopping Pods), or set spec.force to true, which lets Mezzo evict the excess for Pods that wait',
       },
     ],
     [

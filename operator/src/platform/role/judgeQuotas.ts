@@ -161,9 +161,9 @@ function guaranteeAboveLimit({ asked }: Candidate): string | undefined {
   });
 }
 
-/** The limit also caps the role's fair share. */
-const FORCE_LIMIT =
-  'set spec.force: no new task then starts above the limit, and reclaim or a higher priority may evict the excess';
+/** A forced limit also caps the role's fair share, so reclaim may evict the excess. */
+const remediesFor = (name: string, excess: number): string =>
+  `raise the limit, free ${format(name, excess)} ${name} (for example by stopping Pods), or set spec.force to true, which lets Mezzo evict the excess for Pods that wait`;
 
 function limitBelowConsumption(
   { path, asked, former }: Candidate,
@@ -174,8 +174,8 @@ function limitBelowConsumption(
     const before = former.limits[name];
     if (has <= limit || (before !== undefined && limit >= before)) return undefined;
     return (
-      `limits.${name} ${format(name, limit)} is below the ${format(name, has)} that ${path} consumes; ` +
-      `free ${format(name, has - limit)} first, or ${FORCE_LIMIT}`
+      `limits.${name} ${format(name, limit)} is below the ${format(name, has)} that role ${path} already consumes; ` +
+      remediesFor(name, has - limit)
     );
   });
 }
@@ -191,8 +191,8 @@ function tierLimitBelowConsumption(
       const before = former.tierLimits?.[tier]?.[name];
       if (has <= limit || (before !== undefined && limit >= before)) return undefined;
       return (
-        `tierLimits of ${tier}: ${name} ${format(name, limit)} is below the ${format(name, has)} that tasks of this tier hold in ${path}; ` +
-        `free ${format(name, has - limit)} first, or ${FORCE_LIMIT}`
+        `tierLimits of ${tier}: ${name} ${format(name, limit)} is below the ${format(name, has)} that this tier already consumes in role ${path}; ` +
+        remediesFor(name, has - limit)
       );
     });
     if (fault !== undefined) return fault;

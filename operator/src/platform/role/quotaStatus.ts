@@ -197,15 +197,25 @@ function refusal(
   { reason, message }: Extract<QuotaVerdict, { kind: 'refused' }>,
   quota: QuotaObject,
 ): ConditionValue {
-  return { type: 'Ready', status: 'False', reason, message: `${message}. ${meanwhile(quota)}` };
+  const next = `Mezzo accepts the new amounts as soon as they fit. Until then ${meanwhile(quota)}`;
+  return { type: 'Ready', status: 'False', reason, message: `${message}. ${next}.` };
 }
 
 function meanwhile(quota: QuotaObject): string {
-  if (wasAccepted(quota))
-    return `Until then generation ${quota.status?.inEffect?.generation} stays in effect (status.inEffect).`;
-  return hasLimits(quotaInEffect(quota))
-    ? 'Until then the quota guarantees nothing, but no new Pod starts above its limits.'
-    : 'Until then the quota has no effect.';
+  const values = quotaInEffect(quota);
+  if (wasAccepted(quota)) return `the previous ones apply: ${listAmounts(values)}`;
+  return hasLimits(values)
+    ? 'the quota guarantees nothing, but no new Pod starts above its limits'
+    : 'the quota has no effect';
+}
+
+function listAmounts(values: QuotaValues): string {
+  const amounts = Object.entries(formatAmounts(values)).flatMap(([field, byName]) =>
+    Object.entries(byName).map(([name, amount]) => `${field}.${name} ${amount}`),
+  );
+  if (values.tierLimits ?? values.pools)
+    amounts.push('those of tiers and pools in status.inEffect');
+  return amounts.join(', ') || 'none';
 }
 
 const IN_EFFECT: ConditionValue = {

@@ -209,8 +209,9 @@ describe('a Quota', () => {
           status: 'False',
           reason: 'LimitBelowConsumption',
           message:
-            'limits.cpus 2 is below the 3 that web consumes; free 1 first, or set spec.force: no new task then starts above ' +
-            'the limit, and reclaim or a higher priority may evict the excess. Until then generation 1 stays in effect (status.inEffect).',
+            'limits.cpus 2 is below the 3 that role web already consumes; raise the limit, free 1 cpus (for example by stopping Pods), ' +
+            'or set spec.force to true, which lets Mezzo evict the excess for Pods that wait. ' +
+            'Mezzo accepts the new amounts as soon as they fit. Until then the previous ones apply: limits.cpus 4.',
         },
         { type: 'Reconciling' },
       ],
@@ -277,7 +278,7 @@ describe('a Quota', () => {
           reason: 'GuaranteesAboveCapacity',
           message:
             'guarantees.cpus of all roles add up to 10 including this quota, but the live nodes have only 8; lower guarantees by 2, add nodes, ' +
-            'or set spec.force. Until then the quota has no effect.',
+            'or set spec.force. Mezzo accepts the new amounts as soon as they fit. Until then the quota has no effect.',
         },
         { type: 'Reconciling' },
       ],
