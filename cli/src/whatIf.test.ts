@@ -16,6 +16,15 @@ const starts = [
   { agent: 'node-1', instances: 2 },
   { agent: 'node-2', instances: 1 },
 ];
+const preempts = {
+  agent: 'node-1',
+  afterSeconds: 0,
+  rule: 'ReclaimGuarantee',
+  victims: [{ pod: 'lab/batch-0-0', job: 'AdhocJob/lab/batch' }],
+  offers: 0,
+  inAll: { instances: 3, victims: 4 },
+};
+const EVICTS = 'Mezzo would evict lab/batch-0-0 of AdhocJob/batch (rule: ReclaimGuarantee)';
 
 test.each<[string, WhatIfAnswer, readonly string[]]>([
   [
@@ -27,7 +36,7 @@ test.each<[string, WhatIfAnswer, readonly string[]]>([
     'a part of it starts',
     answer({ running: 1, asked: 5, starts, why: 'role shop is at its limit' }),
     [
-      'web: 3 of 5 instances would start now beside the 1 it has',
+      'web: 3 of 5 instances would start now; it already has 1',
       'on node-1 (2), node-2 (1)',
       'the others wait: role shop is at its limit',
     ],
@@ -36,29 +45,55 @@ test.each<[string, WhatIfAnswer, readonly string[]]>([
     'it preempts',
     answer({
       why: 'the only node does not fit',
-      preempts: {
-        agent: 'node-1',
-        afterSeconds: 60,
-        victims: [{ pod: 'lab/batch-0-0', job: 'AdhocJob/lab/batch' }],
-        offers: 0,
-        inAll: { instances: 3, victims: 4 },
-      },
+      preempts: { ...preempts, afterSeconds: 60 },
     }),
     [
-      'web: 0 of 3 instances would start now',
-      'it waits: the only node does not fit',
-      'to fit the next instance on node-1, once it has waited 60 s: these tasks would be stopped: lab/batch-0-0 of AdhocJob/lab/batch',
-      'in all, 3 instances would get capacity by stopping 4 tasks',
+      'web: 3 of 3 instances would start after evicting 4 Pods',
+      `to fit the next instance on node-1, after a wait of 60 s, ${EVICTS}`,
     ],
+  ],
+  [
+    'a part starts now, a part preempts, and the rest waits',
+    answer({ asked: 8, starts, why: 'no node fits', preempts }),
+    [
+      'web: 6 of 8 instances would start, 3 now and 3 after evicting 4 Pods',
+      'on node-1 (2), node-2 (1)',
+      `to fit the next instance on node-1, ${EVICTS}`,
+      'the others wait: no node fits',
+    ],
+  ],
+  [
+    'its gang has members in other workloads',
+    answer({ asked: 1, why: 'no node fits', preempts }),
+    [
+      'web: 1 of 1 instance would start after evicting 4 Pods',
+      `to fit the next instance on node-1, ${EVICTS}`,
+    ],
+  ],
+  [
+    'it needs only the capacity of an offer',
+    answer({
+      why: 'no node fits',
+      preempts: { ...preempts, victims: [], offers: 1, inAll: { instances: 3, victims: 0 } },
+    }),
+    [
+      'web: 3 of 3 instances would start later',
+      'to fit the next instance on node-1, Mezzo would take capacity that is offered to a framework',
+    ],
+  ],
+  [
+    'it waits',
+    answer({ why: 'no node fits' }),
+    ['web: 0 of 3 instances would start now', 'it waits: no node fits'],
   ],
   [
     'its victims are hidden from the account',
     answer({
-      preempts: { agent: 'node-1', afterSeconds: 0, victims: [], hiddenVictims: 2, offers: 0 },
+      preempts: { ...preempts, victims: [], hiddenVictims: 2 },
     }),
     [
-      'web: 0 of 3 instances would start now',
-      'to fit the next instance on node-1: these tasks would be stopped: 2 tasks that this service account may not list',
+      'web: 3 of 3 instances would start after evicting 4 Pods',
+      'to fit the next instance on node-1, Mezzo would evict 2 Pods that this service account may not list (rule: ReclaimGuarantee)',
     ],
   ],
   [

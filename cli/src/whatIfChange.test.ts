@@ -47,7 +47,16 @@ test.each([
   { name: 'an uncertain workload', answer: { ...answer, uncertain: 'it competes' }, exitCode: 2 },
   {
     name: 'a workload that preempts',
-    answer: { ...answer, preempts: { agent: 'n1', afterSeconds: 0, victims: [], offers: 0 } },
+    answer: {
+      ...answer,
+      preempts: {
+        agent: 'n1',
+        afterSeconds: 0,
+        victims: [],
+        offers: 0,
+        inAll: { instances: 1, victims: 0 },
+      },
+    },
     exitCode: 1,
   },
 ])('--exit-code is $exitCode for $name', ({ answer: one, preview, exitCode }) => {

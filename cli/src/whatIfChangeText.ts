@@ -1,4 +1,5 @@
 import { formatShare } from '../../common/model/dominantShare.ts';
+import { withoutNamespace } from '../../common/model/whatIfText.ts';
 import type {
   ChangePreview,
   PreviewedPod,
@@ -10,7 +11,7 @@ import { escapeControls } from './terminal.ts';
 
 const POD_COLUMNS: readonly Column<PreviewedPod>[] = [
   ['POD', ({ pod }) => pod],
-  ['WORKLOAD', ({ workload }) => workload.replace(/\/.*\//, '/'), 'minor'],
+  ['WORKLOAD', ({ workload }) => withoutNamespace(workload), 'minor'],
   ['ROLE', ({ role }) => role],
   ['NODE', ({ node }) => node, 'minor'],
 ];

@@ -12,11 +12,16 @@ export interface WhatIfAnswer {
   readonly preempts?: {
     readonly agent: string;
     readonly afterSeconds: number;
-    readonly victims: readonly { readonly pod: string; readonly job: string }[];
+    readonly rule?: string;
+    readonly victims: readonly {
+      readonly pod: string;
+      readonly job: string;
+      readonly workload?: string;
+    }[];
     /** Number of further victims that the caller is not allowed to list. */
     readonly hiddenVictims?: number;
     readonly offers: number;
-    readonly inAll?: { readonly instances: number; readonly victims: number };
+    readonly inAll: { readonly instances: number; readonly victims: number };
   };
 }
 
@@ -50,76 +55,77 @@ export function withSeenMoves(
 
 const MAX_AGENTS = 10;
 
-/** Describes the result for one job in sentences, most important first. */
+/** Turns `Deployment/shop/web` into `Deployment/web`, to stand beside a Pod that shows the namespace. */
+export const withoutNamespace = (workload: string): string => workload.replace(/\/.*\//, '/');
+
+const counted = (count: number, noun: string): string =>
+  `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+/**
+ * Describes the result for one workload. The first line is the whole outcome, so it counts the
+ * instances that start only after evictions or moves. `why` is shown only if some are left to wait.
+ */
 export function describeAnswer(
   name: string,
   answer: WhatIfAnswer,
   caller = 'this service account',
 ): string {
-  const { running, wanted, asked, starts, why, preempts } = answer;
-  const started = starts.reduce((sum, { instances }) => sum + instances, 0);
-  const beside = running === 0 ? '' : ` beside the ${running} it has`;
-  if (running + asked === 0 && answer.unjudged !== undefined && why === undefined)
-    return `${name}: not evaluated: ${answer.unjudged}`;
-  if (asked === 0 && why === undefined) return `${name}: already has all requested instances`;
-  const rest = wanted > asked ? `; ${wanted - asked} more were not evaluated` : '';
-  const lines = [
-    `${name}: ${started} of ${asked} ${asked === 1 ? 'instance' : 'instances'} would start now${beside}${rest}`,
-  ];
+  const { running, wanted, asked, starts, why, preempts, moves, unjudged, uncertain } = answer;
+  if (running + asked === 0 && unjudged && !why) return `${name}: not evaluated: ${unjudged}`;
+  if (asked === 0 && !why) return `${name}: already has all requested instances`;
+  const now = starts.reduce((sum, { instances }) => sum + instances, 0);
+  // The figures of a gang include the members of its other workloads.
+  const later = Math.min(asked - now, preempts?.inAll.instances ?? moves?.instances ?? 0);
+  const when = later ? `${now ? `, ${now} now and ${later}` : ''} ${afterText(answer)}` : ' now';
   const places = starts.map(({ agent, instances }) => `${agent} (${instances})`);
-  if (places.length > 0)
-    lines.push(
+  return [
+    `${name}: ${now + later} of ${counted(asked, 'instance')} would start${when}` +
+      (running ? `; it already has ${running}` : '') +
+      (wanted > asked ? `; ${wanted - asked} more were not evaluated` : ''),
+    now &&
       `on ${places.slice(0, MAX_AGENTS).join(', ')}` +
         (places.length > MAX_AGENTS ? ` and ${places.length - MAX_AGENTS} other nodes` : ''),
-    );
-  if (why !== undefined) lines.push(`${started === 0 ? 'it waits' : 'the others wait'}: ${why}`);
-  if (answer.moves !== undefined) lines.push(movesText(answer.moves, caller));
-  if (preempts !== undefined)
-    lines.push((answer.moves ? 'without moves, ' : '') + preemptionText(preempts, caller));
-  const { instances = 0, victims = 0 } = preempts?.inAll ?? {};
-  if (instances > 1)
-    lines.push(
-      `in all, ${instances} instances would get capacity by stopping ${victims} ${victims === 1 ? 'task' : 'tasks'}`,
-    );
-  if (answer.unjudged !== undefined) lines.push(`not evaluated: ${answer.unjudged}`);
-  if (answer.uncertain !== undefined)
-    lines.push(`this may turn out otherwise: ${answer.uncertain}`);
-  return lines.concat(answer.notes ?? []).join('\n  ');
+    moves && movesText(moves, caller),
+    preempts && (moves ? 'without moves, ' : '') + preemptionText(preempts, caller),
+    why &&
+      (!later || now + later < asked) &&
+      `${now + later ? 'the others wait' : 'it waits'}: ${why}`,
+    unjudged && `not evaluated: ${unjudged}`,
+    uncertain && `this may turn out otherwise: ${uncertain}`,
+    ...(answer.notes ?? []),
+  ]
+    .filter(Boolean)
+    .join('\n  ');
 }
 
-const hiddenText = (count: number, caller: string): readonly string[] =>
-  count === 0 ? [] : [`${count} ${count === 1 ? 'task' : 'tasks'} that ${caller} may not list`];
-
-function movesText(
-  { afterSeconds, instances, tasks, hiddenTasks = 0 }: PredictedMoves,
-  caller: string,
-): string {
-  const when = afterSeconds === 0 ? '' : `, after a wait of ${afterSeconds} s`;
-  const moved = [
-    ...tasks.map(({ pod, from, to }) => `${pod} from ${from} to ${to}`),
-    ...hiddenText(hiddenTasks, caller),
-  ];
-  return `to fit ${instances} ${instances === 1 ? 'instance' : 'instances'}${when}: these tasks would move: ${moved.join(', ')}`;
+function afterText({ preempts, moves }: WhatIfAnswer): string {
+  const victims = preempts?.inAll.victims;
+  if (victims) return `after evicting ${moves ? 'or moving Pods' : counted(victims, 'Pod')}`;
+  return moves ? 'after moving Pods' : 'later';
 }
 
-function preemptionText(
-  {
-    agent,
-    afterSeconds,
-    victims,
-    hiddenVictims = 0,
-    offers,
-  }: NonNullable<WhatIfAnswer['preempts']>,
-  caller: string,
-): string {
-  const when = afterSeconds === 0 ? '' : `, once it has waited ${afterSeconds} s`;
-  const stopped = [
-    ...victims.map(({ pod, job }) => `${pod} of ${job}`),
-    ...hiddenText(hiddenVictims, caller),
-  ].join(', ');
-  if (stopped === '' && offers === 0)
-    return `to fit the next instance on ${agent}${when}: it would take capacity that is reserved for another task`;
-  return stopped === ''
-    ? `to fit the next instance on ${agent}${when}: ${offers} offers to frameworks would be rescinded`
-    : `to fit the next instance on ${agent}${when}: these tasks would be stopped: ${stopped}`;
+const stepText = (what: string, seconds: number, deed: string): string =>
+  `to fit ${what}${seconds ? `, after a wait of ${seconds} s` : ''}, Mezzo would ${deed}`;
+
+const listed = (pods: readonly string[], hidden: number | undefined, caller: string): string =>
+  pods.concat(hidden ? `${counted(hidden, 'Pod')} that ${caller} may not list` : []).join(', ');
+
+function movesText(moves: PredictedMoves, caller: string): string {
+  const moved = moves.tasks.map(({ pod, from, to }) => `${pod} from ${from} to ${to}`);
+  const deed = `move ${listed(moved, moves.hiddenTasks, caller)}`;
+  return stepText(counted(moves.instances, 'instance'), moves.afterSeconds, deed);
+}
+
+function preemptionText(preempts: NonNullable<WhatIfAnswer['preempts']>, caller: string): string {
+  const evicted = listed(
+    preempts.victims.map(
+      ({ pod, job, workload = job }) => `${pod} of ${withoutNamespace(workload)}`,
+    ),
+    preempts.hiddenVictims,
+    caller,
+  );
+  const deed = evicted
+    ? `evict ${evicted}${preempts.rule ? ` (rule: ${preempts.rule})` : ''}`
+    : `take capacity that is ${preempts.offers ? 'offered to a framework' : 'reserved for another Pod'}`;
+  return stepText(`the next instance on ${preempts.agent}`, preempts.afterSeconds, deed);
 }

@@ -62,3 +62,9 @@ export function namingOwnerOf(pod: Pod): GuestOwner {
 /** Returns the workload of a guest from the Pod alone, so no other kind has to be watched. */
 export const guestOwnerOf = (pod: Pod): GuestOwner =>
   ownerOfReplicaSet(pod, 'Rollout') ?? namingOwnerOf(pod);
+
+/** Returns `kind/namespace/name` of the workload by which users know a Pod. */
+export function workloadOf(pod: Pod): string {
+  const { kind, name } = guestOwnerOf(pod);
+  return `${kind}/${pod.metadata.namespace}/${name}`;
+}

@@ -1,14 +1,13 @@
 import { LABEL } from '../../common/model/labels.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import type { Gap, PreviewedPod, PreviewRequest } from '../../common/schema/changePreview.ts';
-import { controllerOf } from '../../common/schema/guestOwner.ts';
+import { controllerOf, workloadOf } from '../../common/schema/guestOwner.ts';
 import * as kube from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import * as mezzo from '../../common/schema/mezzoKinds.ts';
 import { programVersion } from '../../common/system/programVersion.ts';
 import { valueAt } from '../fakeApi/json.ts';
 import { isActive, isHelper } from './newPods.ts';
-import { workloadOf } from './podLog.ts';
 import type { Origin } from './runCopy.ts';
 
 const ALWAYS = [

@@ -1,16 +1,11 @@
 import { ANNOTATION } from '../../common/model/labels.ts';
 import type { PreviewedPod, Victim } from '../../common/schema/changePreview.ts';
-import { guestOwnerOf } from '../../common/schema/guestOwner.ts';
+import { workloadOf } from '../../common/schema/guestOwner.ts';
 import { EVENTS, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import type { MemoryApiServer } from '../fakeApi/memoryApiServer.ts';
 import { type CopiedOperator, STOP_EVENTS } from './copiedOperator.ts';
 import { isActive, isHelper, isOfNode } from './newPods.ts';
-
-export function workloadOf(pod: Pod): string {
-  const { kind, name } = guestOwnerOf(pod);
-  return `${kind}/${pod.metadata.namespace}/${name}`;
-}
 
 /** Names a stop by the operator's reason or else by Kubernetes's. Any other has the name of its event. */
 function ruleOf({ metadata, status }: Pod, why = ''): string | undefined {

@@ -6,7 +6,13 @@ test('counts the victims that the user may not see, without naming them', () => 
     { pod: 'shop/web-0', job: 'web' },
     { pod: 'payroll/pay-0', job: 'pay' },
   ];
-  const preempts = { agent: 'node-1', afterSeconds: 0, offers: 0, victims };
+  const preempts = {
+    agent: 'node-1',
+    afterSeconds: 0,
+    offers: 0,
+    victims,
+    inAll: { instances: 1, victims: 2 },
+  };
   const answer = { running: 0, wanted: 1, asked: 1, starts: [], preempts };
   expect(answerForUser(answer, (pod) => pod.startsWith('shop/')).preempts).toEqual({
     ...preempts,

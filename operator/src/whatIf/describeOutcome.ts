@@ -1,4 +1,5 @@
 import type { AgentId } from '../../../common/model/ids.ts';
+import { workloadOf } from '../../../common/schema/guestOwner.ts';
 import type { Decision } from '../placement/preemption/decidePreemption.ts';
 import { shownFrameworkOf } from '../tasks/shownFramework.ts';
 import type { Demand } from './imagineWorkloads.ts';
@@ -123,11 +124,12 @@ function preemptionOf({ cluster }: Setting, line: Line, outcome: Outcome): WhatI
   return {
     agent: plan.agent.id,
     afterSeconds: (preemptionDelayMs(cluster, headOf(line)) ?? 0) / 1000,
-    victims: plan.victims.map((victim) => ({
-      pod: victim.key,
-      job: victim.jobKey ?? shownFrameworkOf(cluster.world, victim),
-      role: victim.role,
-    })),
+    ...(plan.rule && { rule: plan.rule }),
+    victims: plan.victims.map((victim) => {
+      const job = victim.jobKey ?? shownFrameworkOf(cluster.world, victim);
+      const workload = victim.pod.guest ? workloadOf(victim.pod) : job;
+      return { pod: victim.key, job, workload, role: victim.role };
+    }),
     offers: plan.rescind.length,
     inAll: {
       // The members of a gang that have free room wait for the victims too.

@@ -156,7 +156,12 @@ test('the predicted preemption comes true, and running Pods are subtracted', asy
   const stopped = () => before.filter((key) => !world.pods.map(podKey).includes(key));
   const urgent = (replicas: number) =>
     of('apps', 'Deployment', { replicas, template: sized(1, { 'mezzo.dev/tier': 'production' }) });
-  const { preempts } = await ask(world, urgent(3));
+  const { preempts, text } = await ask(world, urgent(3));
+  expect(text.split('\n  ')).toEqual([
+    'a: 3 of 3 instances would start after evicting 3 Pods',
+    expect.stringMatching(/evict batch\/\S+ of Deployment\/holder \(rule: TierAboveVictims\)$/),
+    'role web, tier production',
+  ]);
   expect(preempts?.inAll).toEqual({ instances: 3, victims: 3 });
   expect(stopped()).toEqual([]);
   const web = world.run(Deployment, 'web/a', 3, { tier: 'production' });

@@ -340,6 +340,6 @@ test('what-if predicts the move that the job then causes', async () => {
   await untilRuns(world, 'big');
   const { pod, from, to } = world.serviceStatus('web').moves?.[0] ?? {};
   expect(describeAnswer('big', answer)).toContain(
-    `to fit 1 instance, after a wait of 5 s: these tasks would move: ${pod} from ${from} to ${to}`,
+    `would start after moving Pods\n  to fit 1 instance, after a wait of 5 s, Mezzo would move ${pod} from ${from} to ${to}`,
   );
 });
