@@ -137,6 +137,20 @@ const CLAIMS: readonly Claim[] = [
   },
 ];
 
+/**
+ * Nothing is evicted for the limit of a refused Quota. But a victim may free reserved capacity,
+ * which the job can use without quota, and `waysToMakeRoom` leaves that way out.
+ */
+function wouldEvict(cluster: Cluster, job: Job): boolean {
+  if (waysToMakeRoom(cluster, job).next().done !== true) return true;
+  const quotas = cluster.quotas.map((quota) => ({ ...quota, isRefused: false }));
+  return waysToMakeRoom({ ...cluster, quotas }, job).some(({ agent, victims }) =>
+    victims.some(
+      ({ node, reserved }) => node === agent.name && Object.values(reserved).some(Boolean),
+    ),
+  );
+}
+
 /** A search for victims may use the gathered room of the jobs that must yield to this one. */
 const CLAIMS_ABOUT_PREEMPTION: readonly Claim[] = [
   {
@@ -150,10 +164,9 @@ const CLAIMS_ABOUT_PREEMPTION: readonly Claim[] = [
     isTrue: (cluster, job, budget = '') => blockingBudgets(cluster, job).includes(budget),
   },
   {
-    name: 'other tasks could make room',
-    pattern: /other tasks could free capacity/,
-    isTrue: (cluster, job) =>
-      !job.mayPreempt && waysToMakeRoom(cluster, { ...job, mayPreempt: true }).next().done !== true,
+    name: 'other tasks might free capacity',
+    pattern: /other tasks might free capacity/,
+    isTrue: (cluster, job) => !job.mayPreempt && wouldEvict(cluster, { ...job, mayPreempt: true }),
   },
 ];
 

@@ -107,6 +107,16 @@ export function decidePreemption(
   return { plans, noPlan, changesAtMs };
 }
 
+/** Whether evictions would make room for one more task of the group. Leaves the forecast as it is. */
+export function wouldEvict(state: PreemptionState, group: TaskGroup, wanted: Wanted): boolean {
+  const { forecast } = state;
+  forecast.effort = new Effort();
+  const { drafts } = draftRoom(state, group, wanted, forecast.agentsFor(group));
+  undraft(state, drafts);
+  forecast.forget(group);
+  return drafts.some(({ victims }) => victims.length > 0);
+}
+
 /**
  * Returns drafts with which a gang can start now, whatever the answers to the awaited offers are.
  * Offered room counts as free, so the usual search may prefer it, and the gang would wait needlessly.
