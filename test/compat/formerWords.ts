@@ -8,6 +8,9 @@ const REWORDED: readonly (readonly [RegExp, string])[] = [
   [/\blend(s? too little)\b/g, 'offer$1'],
   [/(?<= )room\b/g, 'capacity'],
   [/(?<=(?:\d|no|larger|matching) )agent(s?)\b/g, 'node$1'],
+  [/(?<=, 1 )(run|wait)\b/g, '$1s'],
+  // The message has named this limit before.
+  [/; preemption would not help: [^;]* only beyond the \w+ limit of role [\w/-]+/g, ''],
 ];
 
 /** Returns a copy of a status whose messages use today's words, so that only their facts can differ. */

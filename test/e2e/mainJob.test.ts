@@ -57,7 +57,7 @@ realNodesSuite('teams share a real node through the chart', () => {
       await expectPhases(WEB, 'Running,Running');
       await until('the reason', async () => {
         const why = await runMezzo(cluster.kubeconfigPath, ['job', 'why', 'web']);
-        return why.includes('1 wait: role eng is at its limit') || why;
+        return why.includes('1 waits: role eng is at its limit') || why;
       });
       expect(await phasesOf(WEB)).toBe('Running,Running');
     },

@@ -183,7 +183,7 @@ test('a Pod rejection that a dry run cannot detect affects only one batch of ins
   await shop.clock.advance(120_000);
   expect(shop.fewestReady).toBe(3);
   expect(shop.report).toBe(
-    'PodQuotaExceeded: 3 of 4 instances run, 1 wait: exceeded quota: memory',
+    'PodQuotaExceeded: 3 of 4 instances run, 1 waits: exceeded quota: memory',
   );
   shop.admit = () => undefined;
   await shop.untilRolledOut('good:2');

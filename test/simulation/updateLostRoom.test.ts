@@ -39,7 +39,7 @@ test('an update goes on while its extra instance serves for one that has lost it
 test('an update that may stop no further instance says why the successor waits', async () => {
   const { world, ready, outcome } = await loseRoom(1, 3);
   await world.pass(60);
-  expect(ready()).toMatch(/^3 of 3 instances run, .*1 wait: .*1 node is cordoned/);
+  expect(ready()).toMatch(/^3 of 3 instances run, .*1 waits: .*1 node is cordoned/);
   expect(outcome()).toEqual({ fewest: 3, updated: 1, state: 'ROLLING_FORWARD' });
 });
 

@@ -114,7 +114,7 @@ test('a rollback without room keeps the cause of the failure, and says why an in
   shop.addService('rival', { template: { image: 'good:9', resources } });
   await shop.clock.advance(60_000);
   expect(shop.report).toMatch(
-    /1 of 2 instances run, 1 wait: .*revision 2 failed \(.*exited with 3/,
+    /1 of 2 instances run, 1 waits: .*revision 2 failed \(.*exited with 3/,
   );
 });
 

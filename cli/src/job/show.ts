@@ -1,3 +1,4 @@
+import { countedVerb } from '../../../common/model/countedVerb.ts';
 import { desiredInstances } from '../../../common/model/desiredInstances.ts';
 import { jobWarnings } from '../../../common/model/jobWarnings.ts';
 import { positionText } from '../../../common/model/queuePosition.ts';
@@ -34,7 +35,7 @@ export function explainJob(job: JobObject): string {
   const [reason = ''] = summary.split(NEXT_TRY);
   const why = message.includes(reason)
     ? message.replace(reason, () => summary)
-    : `${message}\n${instances} wait: ${summary}`;
+    : `${message}\n${countedVerb(instances, 'wait')}: ${summary}`;
   return position === undefined ? why : `${why}\n${positionText(position)}`;
 }
 

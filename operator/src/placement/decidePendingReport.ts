@@ -92,7 +92,7 @@ export interface PreemptionNotes {
    * Returns why the job does not preempt other tasks. Called only when no agent fits, or when the
    * role is at a limit. `said` has the sentences that the report already contains.
    */
-  readonly whyNotPreempting?: (said: readonly string[]) => string | undefined;
+  readonly whyNotPreempting?: (said: readonly string[], isAtLimit: boolean) => string | undefined;
 }
 
 /** The first reason why one agent does not take the task. */
@@ -144,17 +144,18 @@ export function wordReport(
   notes: PreemptionNotes,
 ): PendingReport {
   const limit = present && describeLimit(present.simulation, present.group, count.usablePools);
+  const isAtLimit = limit !== undefined && !count.exceedsAllowed;
   const withNotes = (sentences: readonly string[]): readonly (string | undefined)[] => [
     ...sentences,
     count.fits ? undefined : present && describeMissingPools(present.simulation, present.group),
     count.fits || notes.roomBeingMade !== undefined
       ? undefined
-      : notes.whyNotPreempting?.(sentences),
+      : notes.whyNotPreempting?.(sentences, isAtLimit),
   ];
   const sentences =
     count.tooLarge !== undefined
       ? [count.tooLarge]
-      : limit !== undefined && !count.exceedsAllowed
+      : isAtLimit
         ? // The limit comes first, because the console recognizes it at the start of the summary.
           [...withNotes([limit]), notes.roomBeingMade]
         : [notes.roomBeingMade, ...withNotes(count.sentences)];

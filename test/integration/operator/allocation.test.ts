@@ -142,7 +142,7 @@ describe('preemption', () => {
     });
     await all.pending(
       'cheap',
-      /^0 of 1 instances run, 1 wait: role eng is at its limit: cpus limit 4/,
+      /^0 of 1 instances run, 1 waits: role eng is at its limit: cpus limit 4/,
     );
   }, 120_000);
 

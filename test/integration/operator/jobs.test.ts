@@ -303,7 +303,7 @@ describe('a job that cannot run reports the reason', () => {
     // Reports use data that may be half a second old, so the first report may be incomplete.
     await all.pending(
       'big',
-      /^2 of 3 instances run, 1 wait: role small is at its limit: cpus limit 250m, consumed 200m, one instance needs 100m; raise the Quota or stop other work of the role$/,
+      /^2 of 3 instances run, 1 waits: role small is at its limit: cpus limit 250m, consumed 200m, one instance needs 100m; raise the Quota or stop other work of the role$/,
     );
     await all.change(QUOTAS, 'small', { spec: { limits: { cpus: '300m' } } });
     await all.running('big', 3);

@@ -82,7 +82,7 @@ const CONDITIONS: readonly Row[] = [
     facts: facts([done(0), runs(1)]),
     status: 'Unknown',
     reason: 'Running',
-    message: '1 of 2 instances finished, 1 run',
+    message: '1 of 2 instances finished, 1 runs',
   },
   {
     sentence: 'gives the reason when all instances are pending',
@@ -107,7 +107,7 @@ const CONDITIONS: readonly Row[] = [
     status: 'Unknown',
     reason: 'InstancesRetrying',
     message:
-      '1 of 2 instances finished, 1 wait: backing off after failed or short-lived runs; each instance is retried up to 2 time(s) (spec.maxRetries); instance 1 on node-1: Error: exited with 2',
+      '1 of 2 instances finished, 1 waits: backing off after failed or short-lived runs; each instance is retried up to 2 time(s) (spec.maxRetries); instance 1 on node-1: Error: exited with 2',
   },
   {
     sentence: 'instances queued by spec.parallelism report that limit, not placement',
@@ -117,7 +117,7 @@ const CONDITIONS: readonly Row[] = [
     }),
     status: 'Unknown',
     reason: 'Running',
-    message: '0 of 3 instances finished, 1 run, 2 wait: spec.parallelism lets 1 run at once',
+    message: '0 of 3 instances finished, 1 runs, 2 wait: spec.parallelism lets 1 run at once',
   },
   {
     sentence: 'a Pod whose container has not started does not count as running',
@@ -133,7 +133,7 @@ const CONDITIONS: readonly Row[] = [
     status: 'Unknown',
     reason: 'InstancesPending',
     message:
-      '0 of 2 instances finished, 1 wait: waiting for its turn; instance 0 on node-1: Error: exited with 2',
+      '0 of 2 instances finished, 1 waits: waiting for its turn; instance 0 on node-1: Error: exited with 2',
   },
   {
     sentence: 'a permanently failed instance fails the job once the others have ended',
@@ -158,14 +158,14 @@ const CONDITIONS: readonly Row[] = [
     status: 'Unknown',
     reason: 'InstancesPending',
     message:
-      '1 of 2 instances finished, 1 wait: waiting for its turn; instance 1 on node-1: SysctlForbidden: Pod was rejected: forbidden sysctl; correct the template: the task is not retried after three refusals',
+      '1 of 2 instances finished, 1 waits: waiting for its turn; instance 1 on node-1: SysctlForbidden: Pod was rejected: forbidden sysctl; correct the template: the task is not retried after three refusals',
   },
   {
     sentence: 'the job has not failed while other instances are running',
     facts: facts([runs(0), failed(1)]),
     status: 'Unknown',
     reason: 'Running',
-    message: '0 of 2 instances finished, 1 run',
+    message: '0 of 2 instances finished, 1 runs',
   },
   {
     sentence: 'an invalid job reports its error',
@@ -511,7 +511,7 @@ describe('spec.ttlSecondsAfterFinished', () => {
 
 test.each([
   [RUNNING, 'InstancesStopping', /^0 of 1 instances finished, 1 not ready; instance 0/],
-  [ended(137, secondsAgo(1)), 'InstancesPending', /1 wait: the Pod of the ended task is being/],
+  [ended(137, secondsAgo(1)), 'InstancesPending', /1 waits: the Pod of the ended task is being/],
 ])('says what a preempted instance waits for (%#)', (status, reason, message) => {
   const annotations = { [ANNOTATION.intent]: 'preempt' };
   const task = { instance: 0, status, annotations, metadata: { deletionTimestamp: secondsAgo(2) } };

@@ -1,3 +1,4 @@
+import { countedVerb } from '../../../../common/model/countedVerb.ts';
 import { STOPPED } from '../../../../common/model/dependencies/stop.ts';
 import { IndexRanges } from '../../../../common/model/indexRanges.ts';
 import { type Reason, relayed } from '../../../../common/model/reason.ts';
@@ -264,11 +265,14 @@ function succeededCondition(
     message: `${figures}${standing}`,
   });
   const waits =
-    counts.pending === 0 ? '' : `, ${counts.pending} wait: ${whyWaiting(facts, waiting)}`;
+    counts.pending === 0
+      ? ''
+      : `, ${countedVerb(counts.pending, 'wait')}: ${whyWaiting(facts, waiting)}`;
   if (last !== undefined && !last.terminal) return unknown(last.state.reason, `${waits}${detail}`);
   // After a comma, the count would seem to continue a list of agents.
   const unready = describeUnready(live, waits === '' ? ',' : '; of the instances,');
-  if (counts.running > 0) return unknown('Running', `, ${counts.running} run${waits}${unready}`);
+  if (counts.running > 0)
+    return unknown('Running', `, ${countedVerb(counts.running, 'run')}${waits}${unready}`);
   if (waiting.slots.some((slot) => slot.failures > 0)) {
     const retries = `each instance is retried up to ${facts.spec.maxRetries ?? 0} time(s) (spec.maxRetries)`;
     return unknown('InstancesRetrying', `${waits}; ${retries}${detail}`);

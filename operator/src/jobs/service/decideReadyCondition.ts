@@ -1,3 +1,4 @@
+import { countedVerb } from '../../../../common/model/countedVerb.ts';
 import type { Reason } from '../../../../common/model/reason.ts';
 import { isSameRevision } from '../../../../common/model/templateHash.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
@@ -106,7 +107,9 @@ function describeExtra(facts: ServiceJobFacts, { forDrain, waiting }: ReadinessI
 }
 
 const describeWaiting = (facts: ServiceJobFacts, waiting: WaitingInstances): string =>
-  waiting.slots.length === 0 ? '' : `, ${waiting.slots.length} wait: ${whyWaiting(facts, waiting)}`;
+  waiting.slots.length === 0
+    ? ''
+    : `, ${countedVerb(waiting.slots.length, 'wait')}: ${whyWaiting(facts, waiting)}`;
 
 function templateRefused(facts: ServiceJobFacts, { waiting }: ReadinessInput) {
   const refusal = refusalProblem(facts);
@@ -194,7 +197,7 @@ function updating(
 
 function instancesUnready(_facts: ServiceJobFacts, { counts, live, vacating }: ReadinessInput) {
   if (counts.running >= counts.desired) return undefined;
-  const waits = vacating === 0 ? '' : `, ${vacating} wait: ${VACATING}`;
+  const waits = vacating === 0 ? '' : `, ${countedVerb(vacating, 'wait')}: ${VACATING}`;
   return { reason: unreadyReason(live, vacating), detail: waits + describeUnready(live) };
 }
 

@@ -65,7 +65,7 @@ const CONDITIONS: readonly Row[] = [
     }),
     status: 'False',
     reason: 'InstancesPending',
-    message: '1 of 2 instances run, 1 wait: all nodes are full',
+    message: '1 of 2 instances run, 1 waits: all nodes are full',
   },
   {
     sentence: 'a Pod exists and its container does not run yet',
@@ -89,7 +89,7 @@ const CONDITIONS: readonly Row[] = [
     status: 'False',
     reason: 'InstancesFailing',
     message:
-      '1 of 2 instances run, 1 wait: waiting for its turn; instance 1 on node-7: Error: exited with 3',
+      '1 of 2 instances run, 1 waits: waiting for its turn; instance 1 on node-7: Error: exited with 3',
   },
   {
     sentence: 'an old failure of an instance that runs again does not hide why another waits',
@@ -99,14 +99,14 @@ const CONDITIONS: readonly Row[] = [
     ]),
     status: 'False',
     reason: 'InstancesPending',
-    message: '1 of 2 instances run, 1 wait: waiting for its turn',
+    message: '1 of 2 instances run, 1 waits: waiting for its turn',
   },
   {
     sentence: 'a service that exits well again and again is held back',
     facts: facts([running(0), { instance: 1, status: ended(0, secondsAgo(1), secondsAgo(3)) }]),
     status: 'False',
     reason: 'InstancesThrottled',
-    message: '1 of 2 instances run, 1 wait: backing off after failed or short-lived runs',
+    message: '1 of 2 instances run, 1 waits: backing off after failed or short-lived runs',
   },
   {
     sentence: 'an instance that somebody deleted is no update',
@@ -120,7 +120,7 @@ const CONDITIONS: readonly Row[] = [
     ]),
     status: 'False',
     reason: 'InstancesStopping',
-    message: '1 of 2 instances run, 1 wait: the Pod of the ended task is being deleted',
+    message: '1 of 2 instances run, 1 waits: the Pod of the ended task is being deleted',
   },
   {
     sentence: 'a preempted instance is not starting',
@@ -181,14 +181,14 @@ const CONDITIONS: readonly Row[] = [
     }),
     status: 'False',
     reason: 'PodForbidden',
-    message: '1 of 2 instances run, 1 wait: exceeded quota: pods',
+    message: '1 of 2 instances run, 1 waits: exceeded quota: pods',
   },
   {
     sentence: 'an instance waits for its successor although another finalizer holds its Pod',
     facts: facts([running(0), { instance: 1, status: ended(137, secondsAgo(1)), metadata: HELD }]),
     status: 'False',
     reason: 'InstancesPending',
-    message: '1 of 2 instances run, 1 wait: waiting for its turn',
+    message: '1 of 2 instances run, 1 waits: waiting for its turn',
   },
   {
     sentence: 'an instance that is being stopped is reported beside those that wait',
@@ -196,7 +196,7 @@ const CONDITIONS: readonly Row[] = [
     status: 'False',
     reason: 'InstancesPending',
     message:
-      '0 of 2 instances run, 1 wait: waiting for its turn; 1 not ready; instance 1 on node-1: Killed: being stopped; Pod shop-1-0 has the finalizer x.io/y, and its node has not reported its end yet',
+      '0 of 2 instances run, 1 waits: waiting for its turn; 1 not ready; instance 1 on node-1: Killed: being stopped; Pod shop-1-0 has the finalizer x.io/y, and its node has not reported its end yet',
   },
 ];
 
@@ -396,7 +396,7 @@ describe('(describe) the rollout of a changed template', () => {
     const pendingReport = { fits, summary: 'why', heldBack: [] };
     expect(decideServiceJob(facts([old(1)], { status, pendingReport })).condition).toMatchObject({
       reason,
-      message: `1 of 2 instances run, 1 wait: why${more}`,
+      message: `1 of 2 instances run, 1 waits: why${more}`,
     });
   });
   test('starts the next batch only when the whole previous batch is ready, if spec.update.waitForBatch is set', () => {

@@ -1,3 +1,4 @@
+import { countedVerb } from '../../../../common/model/countedVerb.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import type { Reason } from '../../../../common/model/reason.ts';
@@ -319,6 +320,6 @@ export function faultCondition<Spec, Status>(
   const cause = facts.fault ?? facts.rejection;
   if (cause === undefined) return undefined;
   const { reason, message } = cause;
-  const counted = waiting === 0 ? `${figures}; ` : `${figures}, ${waiting} wait: `;
+  const counted = waiting === 0 ? `${figures}; ` : `${figures}, ${countedVerb(waiting, 'wait')}: `;
   return { type, status, reason, message: reason.startsWith('Pod') ? counted + message : message };
 }

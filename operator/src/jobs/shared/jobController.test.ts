@@ -261,7 +261,7 @@ test('records no event while a job waits for an offer, and records the missing r
     await clock.advance(1000);
   }
   const pending = operator.events.lines.filter((line) => line.includes('InstancesPending'));
-  expect(pending).toEqual([expect.stringContaining('1 wait: the only node does not fit')]);
+  expect(pending).toEqual([expect.stringContaining('1 waits: the only node does not fit')]);
 });
 
 test('refreshes the pending report after one second, then at growing intervals', async () => {

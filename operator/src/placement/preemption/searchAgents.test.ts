@@ -107,7 +107,7 @@ test.each<[string, Record<string, number>[], NoPlan['kind'], RegExp]>([
 ])('preemption would not help if %s', (_when, searches, kind, why) => {
   const { obstacles = [], ...noPlan } = explain(searches.map(lacking));
   expect(noPlan).toEqual({ kind, why: expect.stringMatching(why) });
-  expect(noPlan.why).toContain(obstacles.join(' and '));
+  expect(noPlan.why).toContain(obstacles.map(({ text }) => text).join(' and '));
 });
 
 const GANG = { job: 'g', gang: { minCount: 2 } };

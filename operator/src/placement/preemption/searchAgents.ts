@@ -24,10 +24,15 @@ export interface NoPlan {
   readonly why: string;
   /** A shorter form of `why`, for a pending report that already lists the obstacles. */
   readonly briefly?: string;
-  /** The sentences in `why` about the obstacles that remain without the victims. */
-  readonly obstacles?: readonly string[];
+  /** The obstacles in `why`, which remain without the victims. */
+  readonly obstacles?: readonly RemainingObstacle[];
   /** The role whose limit is too low for a gang's missing members together. */
   readonly limitOf?: string | undefined;
+}
+
+interface RemainingObstacle {
+  readonly text: string;
+  readonly isLimit: boolean;
 }
 
 /** Once the search has found room, it compares at most this many further agents. */
@@ -194,13 +199,18 @@ function whyNoHelp(failures: Failures): NoPlan {
       ([left, first], [right, other]) => other.agents - first.agents || comparePaths(left, right),
     )
     .slice(0, 3)
-    .map(([, { failure, agents }]) => countedSentence(failure.veto, failure.sentence, agents));
+    .map(([, { failure, agents }]) => ({
+      text: countedSentence(failure.veto, failure.sentence, agents),
+      isLimit: failure.veto.code === 'RoleLimit' || failure.veto.code === 'TierLimit',
+    }));
   if (rows.length === 0) {
     const why = `${NO_HELP}: no node could run the task even if all tasks of Mezzo were stopped`;
     return { kind: 'noAgent', why };
   }
-  const why = `${NO_HELP}: even without the tasks that it may preempt, ${rows.join(' and ')}`;
-  return { kind: 'noVictims', why, obstacles: rows };
+  return { kind: 'noVictims', why: evenWithoutVictims(rows), obstacles: rows };
 }
+
+export const evenWithoutVictims = (obstacles: readonly RemainingObstacle[]): string =>
+  `${NO_HELP}: even without the tasks that it may preempt, ${obstacles.map(({ text }) => text).join(' and ')}`;
 
 export const NO_HELP = 'preemption would not help';

@@ -69,7 +69,7 @@ test.each<[string, string, object, object]>([
 });
 
 function report(summary: string, { check = 'Insufficient:cpus', agents = 1, position = 1 } = {}) {
-  const message = `1 wait: ${summary}`;
+  const message = `1 waits: ${summary}`;
   return {
     conditions: [
       {
