@@ -4,7 +4,7 @@ import { entitlements } from './entitlements.ts';
 import { due } from './judgeDue.ts';
 import { loops } from './judgeLoops.ts';
 import { reclaim } from './judgeReclaim.ts';
-import type { Decision, Moment, Past } from './oracle.ts';
+import { type Decision, type Moment, type Past, SLACK_SECONDS } from './oracle.ts';
 import { owedRoom } from './owedRoom.ts';
 import { placing } from './room.ts';
 import { type Policy, ROOT, type Scene, type SharedJob } from './scene.ts';
@@ -305,4 +305,34 @@ test.each([
   const roles = new Map(now.scene.roles).set(ROOT, { weight: 1, policy });
   const faults = faultsOfReclaim({ ...now, scene: { ...now.scene, roles } }, 'a-1');
   expect(faults.includes('a victim has not run minRunSeconds')).toBe(mustWait);
+});
+
+test.each([
+  { borrowed: 'would make room', avoids: false, seconds: 300 },
+  { borrowed: 'are of no use', avoids: true, seconds: 0 },
+])('a guarantee may wait $seconds s if young borrowed tasks $borrowed', ({ avoids, seconds }) => {
+  const owed = job('b', 2, '', avoids ? { nodeSelector: { name: '1' } } : {});
+  const now = moment(
+    [
+      job('c', 2, '1'),
+      job('a', 2, '22'),
+      job('a', 2, '1', { name: 'fixed', tier: 'production' }),
+      owed,
+    ],
+    guaranteeing('b', 2),
+  );
+  const policy = { reclaim: 'FairShare', afterSeconds: 0, minRunSeconds: 300 } as const;
+  const { agents, pods, roles } = now.scene;
+  const scene = {
+    ...now.scene,
+    agents: agents.map((agent) => ({ ...agent, labels: { name: agent.name } })),
+    roles: new Map(roles).set(ROOT, { weight: 1, policy }),
+    createdMs: new Map(
+      pods.map(({ name, task }) => [name, task?.role === 'c' ? NOW_MS - 900_000 : NOW_MS]),
+    ),
+  };
+  expect(
+    owedRoom({ ...now, scene, entitled: entitlements(scene) }, scene.jobs.at(-1) as SharedJob)
+      ?.seconds,
+  ).toBe(seconds + SLACK_SECONDS);
 });

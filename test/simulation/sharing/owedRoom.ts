@@ -97,22 +97,26 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
   if (job.tier === 'production' && !onlyReclaims(job.framework)) return undefined;
   const roleOf = ({ task }: LivePod): string => task?.role ?? job.role;
   for (const right of ['guarantee', 'fair share'] as const) {
-    const standings = (pod: LivePod) => reclaimable(moment, job, roleOf(pod))[right];
-    const victims = findVictims(scene, {
-      isCandidate: (pod) =>
-        pod.task?.tier === 'preemptible' && roleOf(pod) !== job.role && standings(pod).length > 0,
-      mayGoTogether: (set) =>
-        (right === 'guarantee' ||
-          !(
-            mayFairSharesPause(moment) ||
-            hasExemptWithinShare(moment, set) ||
-            breaksBurst(scene, set, job)
-          )) &&
-        [...standingsOf(moment, set, job, 'must')].every(([pod, standing]) =>
-          standings(pod).includes(standing),
-        ),
-      hasRoom: fitsIn,
-    });
+    const owed = (pod: LivePod) => reclaimable(moment, job, roleOf(pod))[right];
+    const among = (standings: typeof owed) =>
+      findVictims(scene, {
+        isCandidate: (pod) =>
+          pod.task?.tier === 'preemptible' && roleOf(pod) !== job.role && standings(pod).length > 0,
+        mayGoTogether: (set) =>
+          (right === 'guarantee' ||
+            !(
+              mayFairSharesPause(moment) ||
+              hasExemptWithinShare(moment, set) ||
+              breaksBurst(scene, set, job)
+            )) &&
+          [...standingsOf(moment, set, job, 'must')].every(([pod, standing]) =>
+            standings(pod).includes(standing),
+          ),
+        hasRoom: fitsIn,
+      });
+    // A guarantee waits for young borrowed tasks. Source: docs/concepts/sharing.md, "What is reclaimed".
+    const borrowed = (pod: LivePod) => owed(pod).filter((standing) => standing === 'borrowed');
+    const victims = (right === 'guarantee' ? among(borrowed) : undefined) ?? among(owed);
     if (victims === undefined) continue;
     // The warning of a framework begins only when the last victim has run long enough.
     const warningSeconds = victims.some((pod) => ownerOf(scene, pod)?.framework)

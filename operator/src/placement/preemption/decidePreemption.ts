@@ -9,6 +9,7 @@ import { quotaVeto } from '../quotaChecks.ts';
 import { withBrokenGangs } from './brokenGangs.ts';
 import { type Delay, occupy } from './delay.ts';
 import { domainsOf, draftGang } from './draftGang.ts';
+import { draftOrWait } from './draftOrWait.ts';
 import { type Drafted, draftRoom, undraft, type Wanted } from './draftRoom.ts';
 import { Effort } from './effort.ts';
 import type { Forecast } from './forecast.ts';
@@ -54,7 +55,8 @@ export interface Decision extends Pick<Drafted, 'changesAtMs'> {
  *    the most promising agents for victims (`searchAgents`, `searchVictims`), and choose the agent
  *    whose victims cause the least damage (`VictimOrder`). The members of a gang get room all
  *    together or not at all (`draftGang`). If no task gets room, one may still reclaim a guarantee
- *    that lower priorities of its role use (`draftOverLowerPriorities`).
+ *    that lower priorities of its role use (`draftOverLowerPriorities`). A guarantee waits for
+ *    young borrowed tasks before it takes tasks within a fair share (`draftOrWait`).
  * 3. Spare a victim if the plans for later tasks free enough room without it (`spareVictims`).
  * 4. If the victims take a gang below its minimum, add its other members to the victims.
  * 5. Work out what each task must wait for: victims, other terminating tasks, or rescinded offers.
@@ -80,15 +82,16 @@ export function decidePreemption(
     return { plans: [], noPlan: undefined, changesAtMs: Number.POSITIVE_INFINITY };
   const possible = forecast.agentsFor(group);
   const agents = wanted.agents ? possible.filter(({ id }) => wanted.agents?.has(id)) : possible;
-  const draft = (terms: Wanted): Drafted => {
+  const search = (terms: Wanted): Drafted => {
     forecast.effort = new Effort();
     return terms.whole === undefined
       ? draftRoom(state, group, terms, agents)
       : draftGang(state, group, terms, domainsOf(forecast, agents, terms.whole));
   };
+  const draft = (terms: Wanted) => draftOrWait(state, group, terms, search);
   // One victim can end a whole burst, so any other room comes first.
   const beside =
-    draftBesideOffers(state, wanted, draft) ??
+    draftBesideOffers(state, wanted, search) ??
     (forecast.bursts.anyYieldsTo(group) && draft({ ...wanted, sparesBursts: true }));
   let drafted = beside && beside.drafts.length > 0 ? beside : draft(wanted);
   if (drafted.drafts.length === 0)

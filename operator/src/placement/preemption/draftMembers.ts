@@ -57,7 +57,7 @@ export function draftMembers(
   for (const first of ranked.slice(0, isSmall ? MAX_FIRST_AGENTS : 1)) {
     undraft(state, drafted.drafts);
     const order = [first, ...ranked.filter((agent) => agent !== first)];
-    const isLastResort = rights.hasLastResort(changesAtMs);
+    const isLastResort = wanted.isLastResort ?? rights.hasLastResort(changesAtMs);
     drafted = {
       ...emptyInTurn(state, candidates, { ...wanted, isLastResort }, order),
       changesAtMs,

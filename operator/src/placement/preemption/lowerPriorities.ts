@@ -15,6 +15,7 @@ import { EVICTION_RULES, isReclaim } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { obstacleAfterGangs } from './brokenGangs.ts';
 import { sortByRank } from './damage.ts';
+import { draftOrWait } from './draftOrWait.ts';
 import { type Drafted, draftRoom, NOTHING_DRAFTED, undraft, type Wanted } from './draftRoom.ts';
 import { isReachable } from './isReachable.ts';
 import { booksFor, Rights } from './rights.ts';
@@ -64,7 +65,9 @@ function draftInPool(
   const levels = countLevels();
   const lower = keepNeeded(state, removed, () => levels === before || countLevels() === levels);
   if (lower.length === 0) return NOTHING_DRAFTED;
-  const found = draftRoom(state, group, wanted, agents);
+  const found = draftOrWait(state, group, wanted, (terms) =>
+    draftRoom(state, group, terms, agents),
+  );
   const [draft] = found.drafts;
   if (draft === undefined || lower.length + draft.victims.length > MAX_VICTIMS) {
     undraft(state, found.drafts);

@@ -1,0 +1,71 @@
+/**
+ * The minimum run time delays an eviction, but must not turn it on a task within its fair share.
+ *
+ * Example: a guarantee lacks 1 CPU. Role b borrows, but its tasks are 8 s too young. Role c has old
+ * tasks within its fair share. If one of those went now, its replacement would reclaim from b, and
+ * two tasks would be evicted where one is enough. So the guarantee waits for 8 s.
+ *
+ * It is not enough to ask whether any borrowed task is too young. That task may run on a useless
+ * agent or under a budget, and in a busy cluster there always is one. So the search is repeated as
+ * it would run at the end of the longest wait. That time is fixed, so new tasks cannot postpone it.
+ */
+
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { EVICTION_RULES } from '../../sharing/rank.ts';
+import { type Drafted, redraft, undraft, type Wanted } from './draftRoom.ts';
+import { Rights } from './rights.ts';
+import type { PreemptionState } from './state.ts';
+
+/**
+ * Returns the drafts of `search`, except those that take a last resort for a guarantee although
+ * borrowed tasks will make room in time. A gang waits only if they make room for all its members.
+ * Guarantees: no task is left out once it has waited for `afterMs` plus `minRunMs`.
+ */
+export function draftOrWait(
+  state: PreemptionState,
+  group: TaskGroup,
+  wanted: Wanted,
+  search: (terms: Wanted) => Drafted,
+): Drafted {
+  const drafted = search(wanted);
+  const { drafts } = drafted;
+  const { times, whole } = wanted;
+  const untilMs = endOfWait(state, group, wanted, drafted);
+  if (times === undefined || untilMs === undefined || untilMs <= times.nowMs) return drafted;
+  const rest = drafts.slice(whole ? 0 : drafts.findIndex(({ isLastResort }) => isLastResort));
+  undraft(state, rest);
+  const onlyBorrowed = { ...wanted, tasks: rest.length, isLastResort: false };
+  const later = search({
+    ...onlyBorrowed,
+    times: { ...times, nowMs: untilMs },
+    drained: 0,
+    isOnlyForGuarantee: true,
+    maxVisits: Number.POSITIVE_INFINITY,
+  }).drafts;
+  undraft(state, later);
+  redraft(state, rest.slice(0, rest.length - later.length));
+  if (later.length === 0) return drafted;
+  // A gang always says why it waits, and only a failed search has that sentence.
+  const now = whole
+    ? search(onlyBorrowed)
+    : { ...drafted, drafts: drafts.slice(0, -later.length), noPlan: undefined };
+  return { ...now, changesAtMs: Math.min(now.changesAtMs, drafted.changesAtMs, untilMs) };
+}
+
+/** Returns until when the guarantee's last resorts can be put off, or undefined if there are none. */
+function endOfWait(
+  state: PreemptionState,
+  group: TaskGroup,
+  wanted: Wanted,
+  { drafts, rules }: Drafted,
+): number | undefined {
+  const victims = drafts
+    .flatMap((draft) => (draft.isLastResort ? draft.victims : []))
+    .filter((task) => rules.get(task) === EVICTION_RULES.guarantee);
+  const taker = victims.length > 0 ? new Rights(state, group, wanted).taker : undefined;
+  if (taker === undefined || wanted.times === undefined) return undefined;
+  const delays = victims.map(({ role }) => taker.sharingWith(role));
+  return (
+    wanted.times.sinceMs + Math.min(...delays.map(({ afterMs, minRunMs }) => afterMs + minRunMs))
+  );
+}
