@@ -168,6 +168,16 @@ describe('if no Pod ever ends', () => {
       'it gets the next capacity that comes free; to start sooner, give role shop a guarantee',
     );
   });
+
+  test('a rollout within its guarantee is not told to get one', async () => {
+    const { world, first } = await start({ nodes: [1, 2], sizes: [1], afterMs: 600_000 });
+    world.quota('shop', { guarantees: { cpus: 2 } });
+    await world.pass(5);
+    first.rollOut();
+    await world.pass(30);
+    expect(summariesIn(world, 'shop')).toContain('it gets the next capacity that comes free');
+    expect(summariesIn(world, 'shop')).not.toContain('give role shop a guarantee');
+  });
 });
 
 describe('the other team', () => {

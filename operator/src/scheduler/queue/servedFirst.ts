@@ -63,15 +63,19 @@ export class ServedFirst {
   }
 
   /** Tells an evicted task or an extra Pod what it waits for, and how it can start sooner. */
-  describe(group: TaskGroup): string | undefined {
-    const remedy = `to start sooner, give role ${group.role} a guarantee for its running Pods plus this one`;
-    if (this.has(group)) return `it gets the next capacity that comes free; ${remedy}`;
+  describe(group: TaskGroup, isGuaranteed: () => boolean): string | undefined {
+    const guarantee = `give role ${group.role} a guarantee for its running Pods plus this one`;
+    const advice = (...others: readonly string[]): string => {
+      const remedies = isGuaranteed() ? others : [guarantee, ...others];
+      return remedies.length === 0 ? '' : `; to start sooner, ${remedies.join(', or ')}`;
+    };
+    if (this.has(group)) return `it gets the next capacity that comes free${advice()}`;
     if (!isCandidate(group) || !this.#isSurge(group)) return undefined;
     if (!this.#fitsOldPod(group))
-      return `the new Pod is larger than an old one, so it waits for its role's turn; ${remedy}, or let an old Pod stop first (maxUnavailable of a Deployment)`;
+      return `the new Pod is larger than an old one, so it waits for its role's turn${advice('let an old Pod stop first (maxUnavailable of a Deployment)')}`;
     const ahead = this.#isExtraPod(group) && this.#rolloutAhead(group);
     if (!ahead) return undefined;
-    return `it gets capacity that comes free after the rollout of ${ahead.titleOf?.(0) ?? ahead.key} has had its extra Pod; ${remedy}`;
+    return `it gets capacity that comes free after the rollout of ${ahead.titleOf?.(0) ?? ahead.key} has had its extra Pod${advice()}`;
   }
 
   #isDisplaced(group: TaskGroup): boolean {
