@@ -118,7 +118,7 @@ function tierNotAllowed({ pod, role, tier, settings }: CheckInput): Fault | unde
   return fault && { ...fault, message };
 }
 
-const WHY_REQUESTS = `Mezzo moves the request only as a Pod with the label ${GUEST_SETTING.tier}=revocable is created, and only with the chart value agent.enabled; check both and that no later webhook adds requests, or choose another tier; then create the Pod again`;
+const WHY_REQUESTS = `Mezzo can convert the request only when a Pod is created, so create the Pod again; if that does not help, check that it has the label ${GUEST_SETTING.tier}=revocable from the start, that the chart value agent.enabled is on and that no later webhook adds requests, or choose another tier`;
 
 function cannotBorrow({ pod, tier }: CheckInput): Fault | undefined {
   const obstacle = tier === 'revocable' ? borrowingObstacleOf(pod.spec) : undefined;
