@@ -1,4 +1,4 @@
-/** Phrases of the messages until 0.6.0, each with today's words. The longer phrases come first. */
+/** Phrases of the recorded messages that have changed since, each with today's words. The longer phrases come first. */
 const REWORDED: readonly (readonly [RegExp, string])[] = [
   [/\bthere is room and quota\b/g, 'there is enough capacity and quota'],
   [/\broom is being gathered\b/g, 'capacity is being reserved'],
@@ -11,6 +11,8 @@ const REWORDED: readonly (readonly [RegExp, string])[] = [
   [/(?<=, 1 )(run|wait)\b/g, '$1s'],
   // The message has named this limit before.
   [/; preemption would not help: [^;]* only beyond the \w+ limit of role [\w/-]+/g, ''],
+  // Nobody expects an eviction where a constraint or a maintenance window rules out every node.
+  [/(?<=maintenance window); preemption would not help: no node could run the task [^;]*/g, ''],
 ];
 
 /** Returns a copy of a status whose messages use today's words, so that only their facts can differ. */

@@ -8,9 +8,10 @@ import { build } from 'esbuild';
 import { pack } from 'tar-stream';
 import { bundle } from '../../images/bundle.ts';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
-import { LAST_RELEASE, releasedFile } from './release.ts';
+import { LAST_RELEASE, NEWEST_RELEASE, type Release, releasedFile } from './release.ts';
 
-// Records the CRDs, the chart and the programs of this checkout as those of the last release.
+// Records the CRDs of this checkout as those of the newest release. Once that release is also the one
+// from which the upgrade tests start, it records the chart and the programs too.
 // The same sources and dependencies give the same bytes.
 
 type Files = readonly (readonly [path: string, content: Buffer])[];
@@ -71,13 +72,16 @@ async function tarOf(files: Files): Promise<Buffer> {
 }
 
 const params = { [constants.BROTLI_PARAM_LGWIN]: constants.BROTLI_MAX_WINDOW_BITS };
+const isLast = (release: Release): boolean => release === LAST_RELEASE;
 const kept = {
   'crds.yaml.gz': await promisify(gzip)(await crds(), { level: 9 }),
-  'chart.tgz': await promisify(gzip)(await tarOf(await chart()), { level: 9 }),
-  'programs.tar.br': await promisify(brotliCompress)(await tarOf(await programs()), { params }),
+  ...(isLast(NEWEST_RELEASE) && {
+    'chart.tgz': await promisify(gzip)(await tarOf(await chart()), { level: 9 }),
+    'programs.tar.br': await promisify(brotliCompress)(await tarOf(await programs()), { params }),
+  }),
 };
 for (const [name, bytes] of Object.entries(kept)) {
-  const path = releasedFile(LAST_RELEASE, name);
+  const path = releasedFile(NEWEST_RELEASE, name);
   await writeFile(path, bytes);
   console.log(`${path}: ${(bytes.length / 1e6).toFixed(2)} MB`);
 }

@@ -3,6 +3,7 @@ export interface Asked {
   readonly path: string;
   /** Text is a form. */
   readonly body?: object | string;
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 export function send(url: string, token: string | undefined, asked: Asked): Promise<Response> {
@@ -14,6 +15,7 @@ export function send(url: string, token: string | undefined, asked: Asked): Prom
     headers: {
       'content-type': isForm ? 'application/x-www-form-urlencoded' : 'application/json',
       ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
+      ...asked.headers,
     },
     ...(body === undefined ? {} : { body: isForm ? body : JSON.stringify(body) }),
   });

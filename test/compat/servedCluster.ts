@@ -28,6 +28,7 @@ const SETTINGS: Partial<Record<Release, ConfigChanges>> = {
   '12068233': { sharing },
   '11a7ca72d': { sharing },
   '7d3f41466': { sharing, frameworks: { defaultNamespace: 'default' } },
+  '3f15454a6': { sharing, frameworks: { defaultNamespace: 'default' } },
 };
 
 /** Today's operator over the objects and the journal of a release, with its HTTP API on loopback. */
@@ -40,7 +41,7 @@ export async function serveStoredCluster(
   if (isSince(release, 'd61e1363')) await writeStoredJournal(release, path);
   const journal = createSqlJournal({ kind: 'file', path });
   const cluster = await openStoredCluster(
-    objects ?? afterUpgradeSteps(await storedObjects(release)),
+    objects ?? afterUpgradeSteps(release, await storedObjects(release)),
     journal,
     SETTINGS[release],
   );

@@ -5,12 +5,17 @@ import { NAMESPACE_ROLE } from '../../common/model/guest.ts';
 import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import type { RoleObject } from '../../common/schema/mezzoKinds.ts';
+import { isSince, type Release } from './release.ts';
 
 /**
- * Returns the objects after the step that the changelog asks for before an upgrade: the commands of
- * `mezzo doctor`, which list namespaces in the Roles that they use.
+ * Returns the objects after the step that the changelog asks for before an upgrade to 0.7.0: the
+ * commands of `mezzo doctor`, which list namespaces in the Roles that they use.
  */
-export function afterUpgradeSteps(stored: readonly KubeObject[]): readonly KubeObject[] {
+export function afterUpgradeSteps(
+  release: Release,
+  stored: readonly KubeObject[],
+): readonly KubeObject[] {
+  if (isSince(release, '3f15454a6')) return stored;
   const ofKind = (wanted: string) => stored.filter(({ kind }) => kind === wanted);
   // The earliest recordings lack their Namespaces.
   const known = new Map(ofKind('Namespace').map(({ metadata }) => [metadata.name, metadata]));

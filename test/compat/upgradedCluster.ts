@@ -29,7 +29,7 @@ export async function upgradeFrom(
   { skipsSteps = false, adapt = (object: KubeObject) => object } = {},
 ): Promise<UpgradedCluster> {
   const stored = (await storedObjects(release)).map(adapt);
-  const objects = skipsSteps ? stored : afterUpgradeSteps(stored);
+  const objects = skipsSteps ? stored : afterUpgradeSteps(release, stored);
   const cluster = await serveStoredCluster(release, objects);
   const { api } = cluster;
   const known = new Set(objects.map(({ metadata }) => metadata.uid));

@@ -15,7 +15,14 @@ import type { SqlPlace } from '../../../operator/src/journal/store/journalPlace.
 import { createSqlJournal } from '../../../operator/src/journal/store/sqlJournal.ts';
 import { WHOLE_CONFIG } from '../../support/testOperator.ts';
 import { usageEntries } from '../../support/usageEntries.ts';
-import { type Release, releasedFile, writeLastPrograms, writeStoredJournal } from '../release.ts';
+import {
+  LAST_RELEASE,
+  NEWEST_RELEASE,
+  type Release,
+  releasedFile,
+  writeLastPrograms,
+  writeStoredJournal,
+} from '../release.ts';
 import { runCommand } from '../runCommand.ts';
 import { type ServedCluster, serveStoredCluster } from '../servedCluster.ts';
 
@@ -28,6 +35,7 @@ const JOURNALS = [
   { release: '12068233', count: 224, histories: 5, job: 'embed' },
   { release: '11a7ca72d', count: 326, histories: 5, job: 'release' },
   { release: '7d3f41466', count: 394, histories: 3, job: 'hello' },
+  { release: '3f15454a6', count: 385, histories: 3, job: 'hello' },
 ] as const;
 
 const ALL = { limit: 1_000 };
@@ -107,21 +115,47 @@ test('mezzo usage prints what it printed from the journal of 11a7ca72d', async (
   expect(answer.data).toMatchObject({ missing: [{ seconds: 265_360 }] });
 });
 
-test('the leader records the usage that 7d3f41466 handed over, and only once', async () => {
-  const cluster = await serveStoredCluster('7d3f41466');
+test('mezzo usage prints what it printed from the journal of 3f15454a6, by role, namespace and job', async () => {
+  const text = await readFile(releasedFile('3f15454a6', 'journal.txt'), 'utf8');
+  const sessions = [...text.matchAll(/^\$ mezzo (usage .*)\n((?:.+\n)+\n(?:.+\n)+)/gm)];
+  expect(sessions).toHaveLength(3);
+  const cluster = await serveStoredCluster('3f15454a6');
+  try {
+    for (const [, line = '', printed] of sessions)
+      expect(written(await runCommand(cluster, line.split(' ')), undefined)).toBe(printed);
+  } finally {
+    await cluster.stop();
+  }
+});
+
+/** Returns the entries of the former leader that today's operator adds to the journal. */
+async function handedOverBy(release: Release): Promise<readonly JournalEntry[]> {
+  const cluster = await serveStoredCluster(release);
   await cluster.clock.advance(120_000);
   const { entries } = await cluster.journal.read(ALL);
   await cluster.stop();
   const stored = new Set(
-    (await storedEntries('7d3f41466')).map((entry) => (entry as { id: string }).id),
+    (await storedEntries(release)).map((entry) => (entry as { id: string }).id),
   );
-  const handedOver = entries.filter(
+  return entries.filter(
     ({ id, scheduler }) => !stored.has(id) && scheduler !== WHOLE_CONFIG.identity,
   );
+}
+
+test('the leader records the usage that 7d3f41466 handed over, and only once', async () => {
+  const handedOver = await handedOverBy('7d3f41466');
   expect(handedOver).toHaveLength(13);
   expect(handedOver.find(({ role }) => role === 'data')?.message).toMatch(
     /^held 0.02345 CPU hours/,
   );
+});
+
+test('the leader records the usage of roles and jobs that 3f15454a6 handed over, and only once', async () => {
+  const handedOver = await handedOverBy('3f15454a6');
+  expect(handedOver.filter(({ kind }) => kind === 'use')).toHaveLength(12);
+  expect(handedOver.filter(({ kind }) => kind === 'jobUse')).toMatchObject([
+    { details: { jobs: expect.stringContaining('"ServiceJob/default/hello",[0.0045,') } },
+  ]);
 });
 
 test('the hours of 7d3f41466 keep their role and are not divided, also when they are summed', async () => {
@@ -142,6 +176,19 @@ test('the hours of 7d3f41466 keep their role and are not divided, also when they
   expect(summed).toEqual(running);
 });
 
+/** Returns the entries that the operator of the last release finds in a journal. */
+async function readByLastRelease(path: string): Promise<readonly JournalEntry[]> {
+  const programs = await writeLastPrograms(join(folder, 'programs'));
+  const operator = programs.find(({ program }) => program === 'operator')?.path ?? '';
+  const lines = `${path}.jsonl.gz`;
+  await promisify(execFile)(process.execPath, [operator, 'journal', 'copy', path, lines]);
+  return gunzipSync(await readFile(lines))
+    .toString()
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as JournalEntry);
+}
+
 test('after a rollback, 7d3f41466 opens the journal and finds each hour once', async () => {
   const path = await copyOfJournal('rollback.db', '7d3f41466');
   const journal = createSqlJournal({ kind: 'file', path });
@@ -150,20 +197,19 @@ test('after a rollback, 7d3f41466 opens the journal and finds each hour once', a
     await journal.append(usageEntries(Date.parse(day), [web]));
   while (await journal.sumOldDay(Date.parse('2027-01-10')));
   await journal.close();
-  const programs = await writeLastPrograms(join(folder, 'programs'));
-  const operator = programs.find(({ program }) => program === 'operator')?.path ?? '';
-  const lines = join(folder, 'rollback.jsonl.gz');
-  await promisify(execFile)(process.execPath, [operator, 'journal', 'copy', path, lines]);
-  const entries = gunzipSync(await readFile(lines))
-    .toString()
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line) as JournalEntry);
+  const entries = await readByLastRelease(path);
   const uses = entries.filter(({ kind }) => kind === 'use');
   expect(uses).toHaveLength(13 + 2);
   expect(
     uses.filter(({ role }) => role === 'new').map(({ details }) => details['heldCpuHours']),
   ).toEqual([2, 2]);
+});
+
+test(`after a rollback, ${LAST_RELEASE} finds every entry of the newest recording`, async () => {
+  const entries = await readByLastRelease(await copyOfJournal('newest.db', NEWEST_RELEASE));
+  const stored = (await storedEntries(NEWEST_RELEASE)) as readonly JournalEntry[];
+  const [found, wanted] = [entries, stored].map((all) => all.map(({ id }) => id).toSorted());
+  expect(found).toEqual(wanted);
 });
 
 describe('journal copy and backup', () => {

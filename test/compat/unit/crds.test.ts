@@ -250,6 +250,7 @@ const HARMLESS: Readonly<Record<Release, Findings>> = {
       'it concerns only a new field',
   },
   '7d3f41466': {},
+  '3f15454a6': {},
 };
 
 const todaysCrd = async (plural: string): Promise<Crd> =>
@@ -265,7 +266,8 @@ test.each(RELEASES)(
     const harmless = {
       ...HARMLESS[release],
       ...(!isSince(release, '11a7ca72d') && CHANGED_IN_11A7CA72D),
-      ...lendingDefaultWas(isSince(release, '7d3f41466') ? 60 : 50),
+      ...(!isSince(release, '3f15454a6') &&
+        lendingDefaultWas(isSince(release, '7d3f41466') ? 60 : 50)),
     };
     expect(losses.toSorted()).toEqual(Object.keys(harmless).toSorted());
   },
