@@ -177,6 +177,23 @@ export interface Client {
   readonly framework?: FrameworkId | undefined;
 }
 
+export type OfferedRoom = Pick<PlannedOffer, 'framework' | 'role' | 'agent' | 'resources'>;
+
+/**
+ * Room that is too small for each task that a framework waits for. It takes no turn, and does not
+ * count in the order of turns. The run after the turns offers what is left of it.
+ *
+ * Example: a framework holds 5 % and waits for 1 CPU, and another role holds 40 %. The nodes have no
+ * CPU left, but nearly all their memory. If an offer of that memory counted, a CPU that came free
+ * before the framework had declined would go to the other role.
+ */
+export interface Scrap {
+  /** The outstanding offers that are scrap. */
+  readonly unanswered: readonly OfferedRoom[];
+  /** Whether a further offer would be scrap. */
+  readonly includes: (room: OfferedRoom) => boolean;
+}
+
 export interface TurnOptions extends RunOptions {
   /** The pool whose shares and guarantees order the turns, and whose agents are offered. Default: `default`. */
   readonly pool?: string;
@@ -200,6 +217,8 @@ export interface TurnOptions extends RunOptions {
    */
   readonly yieldsTo?: (client?: Client, stage?: Stage) => readonly Client[];
   readonly onOffer: (offer: PlannedOffer) => void;
+  /** Without it, every offer takes a turn and counts in the order of turns. */
+  readonly scrap?: Scrap;
   /**
    * The agents that earlier turns of the cycle have offered to each client. None is offered twice,
    * so a framework that declines without a filter cannot take all turns.

@@ -1,7 +1,13 @@
 import { type AgentId, JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
-import { equal } from '../../../common/model/resources.ts';
+import { equal, NO_RESOURCES, subtract, sumOf } from '../../../common/model/resources.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
-import type { Allocation, PlannedOffer, TurnOptions } from '../allocator/types.ts';
+import type {
+  Allocation,
+  OfferedRoom,
+  PlannedOffer,
+  Scrap,
+  TurnOptions,
+} from '../allocator/types.ts';
 import { afterStart } from '../capacity/quotaLedger.ts';
 import { offerAllocation } from '../capacity/snapshot.ts';
 import type { Placement } from '../placement/matcher.ts';
@@ -49,6 +55,7 @@ export class SchedulerTurns {
       agentCache.invalidateOffers(planned.agent);
     };
     const turns = { nowMs: options.clock.nowMs(), seed: ++this.#rounds, offered, onOffer };
+    const scrap = this.#scrap();
     let hasPlaced = false;
     const isComplete = scheduler?.place({
       cycle: number,
@@ -56,7 +63,7 @@ export class SchedulerTurns {
       holds: [...agentCache.holds.values()].flat(),
       limits,
       ledger: () => updater.promised,
-      takeTurns: (own) => updater.takeTurns({ ...turns, ...own }, divided.divide),
+      takeTurns: (own) => updater.takeTurns({ ...turns, ...own, scrap }, divided.divide),
       charge: (placed) => {
         updater.amend(placed.agent, (before) => withPlacement(before, placed));
         divided.notePlaced(placed.agent);
@@ -70,6 +77,27 @@ export class SchedulerTurns {
     });
     divided.endRound(isComplete ?? true, onOffer);
     return { isComplete: isComplete ?? true, hasPlaced, issued };
+  }
+
+  /**
+   * A framework can combine its offers of one agent, so they are scrap only if their sum is. Held
+   * room counts in the role's share whether it is offered or not.
+   */
+  #scrap(): Scrap {
+    const { options, outstanding } = this.#parts;
+    const includes = ({ framework, role, agent, resources }: OfferedRoom): boolean => {
+      const use = options.demand?.demands.get(framework)?.offers;
+      if (!use?.isScrapByRequest(role, resources)) return false;
+      const pieces = [...outstanding.onAgent(agent)]
+        .filter((offer) => offer.framework === framework && offer.role === role)
+        .map((offer) => offer.resources);
+      return use.isScrapByRequest(role, sumOf([resources, ...pieces]));
+    };
+    const unanswered = outstanding
+      .all()
+      .filter((offer) => includes({ ...offer, resources: NO_RESOURCES }))
+      .map((offer) => ({ ...offer, resources: subtract(offer.resources, offer.fromHold) }));
+    return { unanswered, includes };
   }
 }
 

@@ -88,10 +88,15 @@ export class Cycle {
   }
 
   /** Offers an agent of the pool to the client that `first` has just returned, if it can use it. */
-  offerTo(client: number, agent: number): PlannedOffer | undefined {
+  offerTo(
+    client: number,
+    agent: number,
+    isScrap: (resources: Resources) => boolean,
+  ): PlannedOffer | undefined {
     this.#agent = agent;
     this.#ledger.filters.refresh(agent);
     if (this.isExhausted(agent) || !this.#fits(client)) return undefined;
+    if (isScrap(this.#ledger.space.write(this.draft.sum.data, 0))) return undefined;
     // The book would merge this offer with those of the client's earlier turns on the agent.
     this.book.clear();
     this.#grant(client);

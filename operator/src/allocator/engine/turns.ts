@@ -1,4 +1,9 @@
-import { type FrameworkId, JOBS_FRAMEWORK, type RolePath } from '../../../../common/model/ids.ts';
+import {
+  type AgentId,
+  type FrameworkId,
+  JOBS_FRAMEWORK,
+  type RolePath,
+} from '../../../../common/model/ids.ts';
 import { createSeededRng } from '../../../../common/model/seededRng.ts';
 import type { Division } from '../division.ts';
 import type { Client, Stage, TurnOptions } from '../types.ts';
@@ -46,14 +51,26 @@ export function takeTurns(core: Core, options: Turns): boolean {
   const pool = core.ledger.pools.find(options.pool);
   core.cycle.enterPool(pool);
   for (const client of own) setEligible(core, client, true);
+  chargeScrap(core, options, -1);
   const hasUnmet = core.ledger.quota.hasUnmet() || pool?.quota.hasUnmet();
   const stages: Stage[] = hasUnmet ? ['guarantees', 'rest'] : ['rest'];
   const isComplete = stages.every((stage) => {
     const offerTo = offersIn(core, pool, { ...options, rng });
     return serve(core, stage, { ...options, own, offerTo, pool });
   });
+  chargeScrap(core, options, 1);
   for (const client of own) setEligible(core, client, false);
   return isComplete;
+}
+
+/** Takes the unanswered `Scrap` out of the shares, or puts it back. Quotas count it all the time. */
+function chargeScrap(core: Core, { scrap }: Turns, sign: 1 | -1): void {
+  const { agents, pools } = core.ledger;
+  for (const { framework, role, agent, resources } of scrap?.unanswered ?? []) {
+    const [client, row] = [core.findClient(framework, role), agents.find(agent)];
+    if (client !== undefined && row !== undefined)
+      core.ledger.chargeClient(client, core.read(resources), 0, sign, pools.of(row));
+  }
 }
 
 interface Clients extends Pick<TurnOptions, 'ask' | 'defers' | 'yieldsTo'> {
@@ -123,20 +140,28 @@ function serve(core: Core, stage: Stage, clients: Clients): boolean {
 function offersIn(
   core: Core,
   pool: PoolSums | undefined,
-  { rng, offered, onOffer, divide }: Turns & { readonly rng: ReturnType<typeof createSeededRng> },
+  options: Turns & { readonly rng: ReturnType<typeof createSeededRng> },
 ): OfferTo {
+  const { rng, offered, onOffer, divide, scrap } = options;
   const { agents, clients, pools } = core.ledger;
   const isInPool = (agent: number): boolean => pools.of(agent) === pool;
   const cursors = new Map<number, number>();
   let order: Int32Array | undefined;
   return (client, passesRival) => {
     order ??= untaintedFirst(core, inSeededOrder(core, filterRows(dueRows(core), isInPool), rng));
-    const key = `${clients.shares.names[client]} ${clients.paths[client]}`;
+    const framework = clients.shares.names[client] as FrameworkId;
+    const role = clients.paths[client] as RolePath;
+    const key = `${framework} ${role}`;
     const before = offered.get(key) ?? new Set();
     for (let at = cursors.get(client) ?? 0; at < order.length; at++) {
-      const agent = order[at] as number;
-      if (before.has(agents.ids[agent] as string)) continue;
-      const offer = core.cycle.offerTo(client, agent);
+      const row = order[at] as number;
+      const agent = agents.ids[row] as AgentId;
+      if (before.has(agent)) continue;
+      const offer = core.cycle.offerTo(
+        client,
+        row,
+        (resources) => scrap?.includes({ framework, role, agent, resources }) === true,
+      );
       if (offer === undefined) continue;
       const use = divide(offer, passesRival());
       if (use === 'offer') {

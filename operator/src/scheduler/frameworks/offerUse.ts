@@ -127,6 +127,10 @@ export class OfferUse implements OfferCuts {
     return sizes.length > 0 && sizes.every((size) => !fits(size, room));
   }
 
+  isScrapByRequest(role: RolePath, room: Resources): boolean {
+    return this.#owner.hasRequested() && this.isScrap(role, room);
+  }
+
   /** Counts the offers that the framework has not answered in time as unused. */
   noteOverdue(): void {
     const { allocation, clock } = this.#sources;
