@@ -107,22 +107,24 @@ afterAll(async () => {
 test.each([
   [
     'waits',
-    `role eng: nothing is free on 2 nodes
+    `role eng:
   3 tasks of 2 cpus have waited since noon:
     none fits
     b borrows
+  nothing is free on 2 nodes
   no capacity is freed
 role ads: it suppressed the role
 role idle:
   1 task of 1 revocable cpus has waited since noon:
     no node offers
   it declined
-role both: it declined
+role both:
   1 task of 1 revocable cpus has waited since noon:
     no node offers
   3 tasks of 2 cpus have waited since noon:
     none fits
     b borrows
+  it declined
 `,
   ],
   ['left', 'Its scheduler is not connected.\n'],

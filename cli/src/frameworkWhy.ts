@@ -88,15 +88,13 @@ async function why({ cluster, args: [name = ''], options, now }: Call): Promise<
   return { text: [...lines, ...warnings].join('\n'), data: { ...data, refusedTasks } };
 }
 
-/** If only revocable tasks wait, their cause comes first: offers of ordinary CPU cannot help them. */
+/** The causes of waiting tasks come first, because a further offer may be of no use to them. */
 function linesOf({ role, why: noOffers, waiting = [], notes = [] }: RoleReasons): string[] {
-  const onlyBorrows =
-    waiting.length > 0 && waiting.every(({ revocable }) => Object.keys(revocable).length > 0);
   const causes = waiting.flatMap(({ tasks, needs, since, summary }) => [
     `  ${tasks === 1 ? `1 task of ${needs} has` : `${tasks} tasks of ${needs} have`} waited since ${since}:`,
     ...summary.split('; ').map((cause) => `    ${cause}`),
   ]);
-  const [head, rest] = onlyBorrows ? ['', [noOffers, ...notes]] : [` ${noOffers}`, notes];
+  const [head, rest] = waiting.length > 0 ? ['', [noOffers, ...notes]] : [` ${noOffers}`, notes];
   return [`role ${role}:${head}`, ...causes, ...rest.map((note) => `  ${note}`)];
 }
 

@@ -120,7 +120,7 @@ test('"mezzo framework why" asks the operator of a sandbox', async () => {
       sleep 1
     done`;
   const { stdout } = await mezzo('sandbox', 'framework.yaml', '--nodes', '0', '--run', script);
-  expect(stdout).toMatch(/^role render: /);
+  expect(stdout).toMatch(/^role render:/);
 });
 
 /** Runs the guide's programs on a cluster. Its nodes execute nothing, so they run on this machine. */
