@@ -29,8 +29,10 @@ const MISTAKES: readonly { check: string; where: string; plant: string; undo?: s
   {
     check: 'ServiceWithoutPods',
     where: 'Deployment shop/huge',
-    plant: applyWorkload('Deployment/shop/huge', 1, { cpu: '21' }),
-    undo: 'kubectl delete deployment -n shop huge',
+    plant: `kubectl create quota ceiling -n shop --hard=requests.cpu=20
+      kubectl wait -n shop quota/ceiling --for=jsonpath={.status.hard}
+      ${applyWorkload('Deployment/shop/huge', 1, { cpu: '21' })}`,
+    undo: 'kubectl delete -n shop deployment/huge quota/ceiling',
   },
   {
     check: 'DeletedWhileGated',
