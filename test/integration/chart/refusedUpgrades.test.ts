@@ -51,12 +51,12 @@ describe.each(['helm', 'helm3'] as const)('an upgrade by %s', (program) => {
       ...flags,
     );
   const preview = (...flags: readonly string[]) =>
-    helm(next, '--reuse-values', '--dry-run=server', ...flags);
+    helm(next, '--reset-then-reuse-values', '--dry-run=server', ...flags);
 
   test('is refused with the old tag, unless the user accepts it for this version', async () => {
     await install(LAST_CHART, '--set=image.tag=0.6.0,image.pullPolicy=Always');
     const refusal = `${IMAGE}:0.6.0. Push the new image, and name it in image.tag.`;
-    await expect(helm(next, '--reuse-values')).rejects.toThrow(refusal);
+    await expect(helm(next, '--reset-then-reuse-values')).rejects.toThrow(refusal);
     const values = `--set=image.repository=${IMAGE},image.tag=0.6.0,image.acceptFor=${LAST_VERSION}`;
     await expect(helm(next, values)).rejects.toThrow(refusal);
     expect(await preview(`--set=image.acceptFor=${VERSION}`)).not.toContain('check-image');
@@ -80,7 +80,7 @@ describe.each(['helm', 'helm3'] as const)('an upgrade by %s', (program) => {
     const refusal = await preview().catch(String);
     const [, command = ''] = /older than Mezzo \S+ so stop it.*: kubectl (.*)/.exec(refusal) ?? [];
     await cluster.kubectl([...command.split(' '), '--cascade=background']);
-    await helm(next, '--reuse-values');
+    await helm(next, '--reset-then-reuse-values');
     expect(await preview()).not.toContain('still name');
   });
 
