@@ -43,3 +43,15 @@ test.each<[Given, string | undefined]>([
   const spec = { containers: [{ name: 'a', image }], volumes, restartPolicy };
   expect(stateSignOf({ metadata: { name: 'a', ownerReferences }, spec })).toBe(sign);
 });
+
+test.each<[string[], string | undefined]>([
+  [['worker:1', 'hashicorp/vault:1.21'], undefined],
+  [['worker:1', 'hashicorp/consul-enterprise:1.20'], undefined],
+  [['worker:1', 'memcached:1.6'], undefined],
+  [['hashicorp/vault:1.21', 'istio/proxyv2:1.27'], 'runs the image hashicorp/vault'],
+  [['istio/proxyv2:1.27', 'etcd:3.5'], 'runs the image etcd'],
+  [['worker:1', 'hashicorp/vault:1.21', 'postgres:16'], 'runs the image postgres'],
+])('the sign of state in the containers %j is: %s', (images, sign) => {
+  const containers = images.map((image, at) => ({ name: `c${at}`, image }));
+  expect(stateSignOf({ metadata: { name: 'a' }, spec: { containers } })).toBe(sign);
+});

@@ -3,20 +3,24 @@ import { controllerOf } from './guestOwner.ts';
 import type { Pod } from './kubeObjects.ts';
 import { isStep, startsAsStep } from './steps.ts';
 
-/** The last part of the image names of databases, brokers and stores. */
+/** Stores whose image commonly runs beside an application too, as its agent or cache. */
+const SIDECAR_NAMES = 'consul memcached vault';
+
+/** The last part of the image names of the other databases, brokers and stores. */
 const STORE_NAMES = `
-  activemq aerospike arangodb cassandra clickhouse cockroach cockroachdb consul couchbase couchdb
+  activemq aerospike arangodb cassandra clickhouse cockroach cockroachdb couchbase couchdb
   cp-kafka cp-zookeeper db2 dragonfly elasticsearch etcd foundationdb influxdb kafka keydb mariadb
-  meilisearch memcached milvus minio mongo mongodb mssql mysql nats neo4j opensearch oracle percona
+  meilisearch milvus minio mongo mongodb mssql mysql nats neo4j opensearch oracle percona
   pgvector postgis postgres postgresql prometheus pulsar qdrant questdb rabbitmq redis redpanda
-  rethinkdb scylla solr spilo tikv timescaledb valkey vault weaviate yugabyte zookeeper`;
+  rethinkdb scylla solr spilo tikv timescaledb valkey weaviate yugabyte zookeeper`;
 
 /** Editions such as `mysql-server` match. Tools such as `redis-exporter` do not. */
 const EDITION =
   'server|community|enterprise|stack|cluster|xtradb|galera|repmgr|ha|oss|xe|free|\\d+';
-const STORE_IMAGE = new RegExp(
-  `(^|/)(${STORE_NAMES.trim().split(/\s+/).join('|')})([-/](${EDITION}))*$`,
-);
+const imagesNamed = (names: string): RegExp =>
+  new RegExp(`(^|/)(${names.trim().split(/\s+/).join('|')})([-/](${EDITION}))*$`);
+const STORE_IMAGE = imagesNamed(STORE_NAMES);
+const STORE_IMAGE_IF_FIRST = imagesNamed(SIDECAR_NAMES);
 
 /** The API groups of operators that create the Pods of a store without a StatefulSet. */
 const STORE_OPERATOR =
@@ -37,8 +41,10 @@ const STORE_SIGNS: readonly Sign[] = [
       : undefined;
   },
   ({ spec }) => {
-    const store = spec.containers.find(({ image }) => STORE_IMAGE.test(repositoryOf(image)));
-    return store && `runs the image ${repositoryOf(store.image)}`;
+    const store = spec.containers
+      .map(({ image }) => repositoryOf(image))
+      .find((name, at) => STORE_IMAGE.test(name) || (at === 0 && STORE_IMAGE_IF_FIRST.test(name)));
+    return store && `runs the image ${store}`;
   },
   (pod) => {
     // A StatefulSet names the claim of a `volumeClaimTemplate` after the template and the Pod.
