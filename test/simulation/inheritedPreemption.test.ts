@@ -3,6 +3,7 @@ import { ANNOTATION } from '../../common/model/labels.ts';
 import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import { QUOTAS, SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
+import { allowErrors } from '../support/failures/judgedLog.ts';
 import { role } from '../support/trial.ts';
 import { KEY, Shop } from './shop.ts';
 import { Stage } from './stage.ts';
@@ -90,4 +91,24 @@ test.each([
   );
   expect({ counts, violations }).toEqual({ counts: [1, 1, evictions], violations: [] });
   expect([...stage.api.all(PODS)].filter(isMarked)).toEqual([]);
+});
+
+test('the time in which no operator leads does not count against a preemption', async () => {
+  const shop = new Shop();
+  shop.quota('eng', { limits: { cpus: '4' } });
+  await shop.untilRolledOut('good:1');
+  const template = { image: 'good:2', resources: { cpus: '1', mem: '64Mi' } };
+  shop.callMs = 10;
+  shop.addService('vip', { tier: 'production', instances: 1, template });
+  const vip = () => shop.api.get(SERVICE_JOBS, { ...KEY, name: 'vip' }) as ServiceJobObject;
+  const phases = () => vip().status?.preemptions?.map(({ phase }) => phase) ?? [];
+  allowErrors(shop.clock, 'leadership lost');
+  shop.refusal = () => (phases().includes('Evicting') ? 'killed' : undefined);
+  await shop.until('evicting', () => phases().includes('Evicting'));
+  await shop.clock.advance(600_000);
+  shop.refusal = () => undefined;
+  shop.replaceOperator('two');
+  await shop.clock.advance(60_000);
+  expect(shop.images).toContain('good:2');
+  expect(phases()).toEqual(['Completed']);
 });

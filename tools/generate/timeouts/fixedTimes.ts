@@ -103,7 +103,7 @@ export const FIXED_TIMES: readonly TimeSection[] = [
       ],
       [
         decideStep.HOLD_MS,
-        'Mezzo abandons a preemption if the pending Pod has not started this long after the grace period of the last victim.',
+        'Mezzo abandons a preemption if the pending Pod has not started this long after the grace period of the last victim. A new leader starts this time again.',
       ],
       [
         terminating.REMOVAL_MS,

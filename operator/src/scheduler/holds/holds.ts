@@ -104,6 +104,7 @@ export class Holds {
   #lists: Lists | undefined;
   /** Increases with each change of `#ended` or `#verdicts`. */
   #version = 0;
+  #inheritedAtMs = 0;
   #verdicts = new Map<string, Decided>();
   /** The `waiterKey` of each hold that is broken, or that a pass has yet to check. */
   #doubted = new Set<string>();
@@ -142,7 +143,8 @@ export class Holds {
    */
   inherit(formerRenewal: string | undefined): void {
     const { successors } = this;
-    const { world, workloads, allocation } = this.#options;
+    const { world, workloads, allocation, clock } = this.#options;
+    this.#inheritedAtMs = clock.nowMs();
     for (const id of gatherEndedHolds(world, workloads)) this.#ended.set(id, {});
     this.#version += 1;
     successors.inherit();
@@ -152,6 +154,11 @@ export class Holds {
     const sources = { holds: this.list(), successors, world, allocation: allocation() };
     for (const old of gatherMissedVacancies(sources, awayFromMs))
       successors.replacements.addGuest(old, { cause: 'presumed', hasLapsed: true });
+  }
+
+  /** When this leader called `inherit`. */
+  get inheritedAtMs(): number {
+    return this.#inheritedAtMs;
   }
 
   /** Ends a hold for good. The instance also loses the holds that this one has superseded. */

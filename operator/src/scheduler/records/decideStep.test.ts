@@ -68,6 +68,7 @@ const ROWS: readonly Row[] = [
 test.each(ROWS)('a preemption in any open phase $sentence', ({ facts, next, evict = [] }) => {
   const usual = {
     nowMs: HOLD_END_MS,
+    leadsSinceMs: 0,
     placedOn: undefined,
     isNeeded: true,
     victims: [RUNNING],
@@ -93,8 +94,9 @@ test.each<Partial<StepFacts<typeof RUNNING>> & { when: string; preemptor?: strin
   { when: 'one victim is still terminating then', ...LATE, victims: [RUNNING, TERMINATING] },
   { when: 'its old task is', ...LATE, isOldStopping: true },
   { when: 'it has waited for another preemption', ...LATE, othersFreeAtMs: START_MS + 31_000 },
+  { when: 'this leader has had just its three minutes', ...LATE, leadsSinceMs: START_MS + 31_000 },
 ])('why a preemption is abandoned if $when: $message', ({ preemptor = RECORD.preemptor, message, ...facts }) => {
-  const usual = { nowMs: HOLD_END_MS, placedOn: undefined, isNeeded: true, victims: [RUNNING], isDue: () => true };
+  const usual = { nowMs: HOLD_END_MS, leadsSinceMs: 0, placedOn: undefined, isNeeded: true, victims: [RUNNING], isDue: () => true };
   const { next } = decideStep({ ...RECORD, preemptor }, { ...usual, ...facts });
   expect([next.phase, next.message]).toEqual([message ? 'Abandoned' : 'Evicting', message]);
 });

@@ -5,6 +5,8 @@ import type { Preemption } from '../workload.ts';
 
 export interface StepFacts<Victim> {
   readonly nowMs: number;
+  /** Since when this leader acts. Without a leader no task can start, so earlier time does not count. */
+  readonly leadsSinceMs: number;
   /** The agent of the preempting instance, once that instance has a live Pod. */
   readonly placedOn: string | undefined;
   /** False if the workload no longer needs the instance. */
@@ -80,6 +82,7 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
     timeOf(record.startedAt) ?? 0,
     timeOf(record.graceDeadline) ?? 0,
     facts.othersFreeAtMs ?? 0,
+    facts.leadsSinceMs,
   );
   // Do not time out while a victim is still terminating. If the victim gets stuck, a pass abandons
   // the preemption instead.

@@ -42,7 +42,11 @@ export async function stepMove(
   const hasHoldEnded = tools.holds.hasEnded(recordKey(waiter, record));
   const whyHoldEnded = tools.holds.whyEnded(recordKey(waiter, record));
   const facts = { nowMs, placedOn, isNeeded, hasHoldEnded, whyHoldEnded, victims };
-  const { next } = decideStep(record, { ...facts, isDue: () => false });
+  const { next } = decideStep(record, {
+    ...facts,
+    leadsSinceMs: tools.holds.inheritedAtMs,
+    isDue: () => false,
+  });
   if (phase === 'Intended') return isOpen(next) ? record : next;
   const held: Preemption =
     phase === 'Held' ? record : { ...record, phase: 'Held', graceDeadline: isoTime(nowMs) };
