@@ -20,6 +20,7 @@ import { effectiveWeightMilli } from '../allocator/effectiveWeight.ts';
 import { specsByPath } from '../allocator/quotaCheck.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import { type Claimant, divide } from './divide.ts';
+import { withAmpleDevices } from './shortDevices.ts';
 import {
   areSameClasses,
   type Bound,
@@ -46,6 +47,8 @@ export interface EntitlementInput {
   readonly reserved: ReadonlyMap<string, Resources>;
   /** The resources that do not count in dominant shares. */
   readonly fairnessExclude: readonly string[];
+  /** The devices that are short. Set if `demand` is only a part of the demand, and so cannot tell. */
+  readonly shortDevices?: readonly string[];
 }
 
 /**
@@ -64,6 +67,8 @@ export interface Entitlements {
   readonly input: EntitlementInput;
   /** The roles that have demand or reservations. */
   readonly tree: Tree;
+  /** The capacity that is divided. */
+  readonly usable: Bound;
   /** The bounds of each role with its sub-roles, and of its own tasks under `ownPath`. */
   readonly ofBranch: ByCover<Bounds>;
   /** The bounds of each `ownPath`, with what related roles cannot use in whole tasks. */
@@ -139,8 +144,10 @@ export function decideEntitlements(input: EntitlementInput, former?: Entitlement
     },
   };
   // A base share is not widened, because it must not hold against a sibling's base share.
+  const coverOf = (path: string, bound: Bound): Bound =>
+    withAmpleDevices({ input, tree, usable }, path, bound);
   const uncut = {
-    guaranteed: inWholeTasks(tree, guaranteed),
+    guaranteed: inWholeTasks(tree, guaranteed, coverOf),
     base,
     entitled: inWholeTasks(tree, entitled),
   };
@@ -155,6 +162,7 @@ export function decideEntitlements(input: EntitlementInput, former?: Entitlement
   return {
     input,
     tree,
+    usable,
     ofBranch: { guaranteed, base, entitled },
     ofTasks: { ...uncut, base: { get: (path) => cutOf(path) ?? base.get(path) } },
     hasCutBase: (role) => cutOf(ownPath(role)) !== undefined,
@@ -298,23 +306,29 @@ function withinLimits(
 /**
  * Returns the bound of each role's own tasks. What the roles of a branch cannot use in whole tasks
  * goes to those that can; otherwise twelve sub-roles with half a task each would get nothing.
+ * `coverOf` completes a bound before tasks fill it.
  */
-function inWholeTasks({ branches }: Tree, bounds: Bounds): Bounds {
+function inWholeTasks(
+  { branches }: Tree,
+  bounds: Bounds,
+  coverOf = (_path: string, bound: Bound): Bound => bound,
+): Bounds {
   interface Leaf {
     readonly path: string;
     readonly classes: readonly CountedClass[];
     bound: Bound;
     used: Resources;
   }
-  const usedOf = (bound: Bound, classes: readonly CountedClass[]): Resources => {
-    const counts = fill(bound, classes);
+  const usedOf = (path: string, bound: Bound, classes: readonly CountedClass[]): Resources => {
+    const counts = fill(coverOf(path, bound), classes);
     const used = sumOfTasks(classes, ({ key }) => counts.get(key) ?? 0);
     return capTo(used, bound);
   };
 
   function leavesOf({ path, classes, children }: Branch): readonly Leaf[] {
     const bound = bounds.get(path) ?? {};
-    if (classes !== undefined) return [{ path, classes, bound, used: usedOf(bound, classes) }];
+    if (classes !== undefined)
+      return [{ path, classes, bound, used: usedOf(path, bound, classes) }];
     if (children.length === 1) return leavesOf(children[0] as Branch);
     const leaves = children.flatMap(leavesOf);
     let left = boundAfter(bound, sumOf(leaves.map(({ used }) => used)));
@@ -327,7 +341,7 @@ function inWholeTasks({ branches }: Tree, bounds: Bounds): Bounds {
       const offered = add(leaf.used, min(size, resources(left)));
       const wider = mapBound(leaf.bound, (own, name) => Math.max(own, amountOf(offered, name)));
       if (fits(wider, leaf.bound)) continue;
-      const used = usedOf(wider, leaf.classes);
+      const used = usedOf(leaf.path, wider, leaf.classes);
       left = boundAfter(boundAfter(left, used), leaf.used, -1);
       leaf.bound = mapBound(leaf.bound, (own, name) => Math.max(own, amountOf(used, name)));
       leaf.used = used;
@@ -336,7 +350,7 @@ function inWholeTasks({ branches }: Tree, bounds: Bounds): Bounds {
   }
 
   const under = memoize(
-    (top: Branch) => new Map(leavesOf(top).map((leaf) => [leaf.path, leaf.bound])),
+    (top: Branch) => new Map(leavesOf(top).map(({ path, bound }) => [path, coverOf(path, bound)])),
   );
   return {
     get(path) {

@@ -45,6 +45,8 @@ export interface Entitlements {
   readonly ofBranch: (cover: Cover, path: string) => Bound;
   /** The amounts that the role's own tasks fill. */
   readonly ofTasks: (cover: Cover, role: string) => Bound;
+  /** The guarantee of a path, as it covers the tasks of a role. It need not list GPUs that are not short. */
+  readonly guaranteeFor: (role: string, path: string) => Bound;
   /** Whether the base share of the role's tasks is cut for a higher priority. */
   readonly isCut: (role: string) => boolean;
   /** The amounts that the role's own tasks would fill if production did not come first. */
@@ -255,10 +257,16 @@ const leavesOf = (claim: Claim): readonly Claim[] =>
  * Offers what the roles of a branch cannot use in whole tasks to each of them in turn, for one more
  * task or gang. Lower branches come first, and the top-level roles pass nothing on.
  */
-function inWholeTasks(root: Claim, bounds: Bounds): Bounds {
+function inWholeTasks(
+  root: Claim,
+  bounds: Bounds,
+  completed = (_path: string, bound: Bound): Bound => bound,
+): Bounds {
   const widened = new Map(bounds);
   const filled = ({ path, classes }: Claim, bound = widened.get(path) ?? {}): Size =>
-    sized((name) => Math.min(bound[name] ?? 0, totalOf(fill(bound, classes))[name]));
+    sized((name) =>
+      Math.min(bound[name] ?? 0, totalOf(fill(completed(path, bound), classes))[name]),
+    );
   const visit = (branch: Claim): void => {
     branch.children.forEach(visit);
     if (branch.children.filter(({ demand }) => demand.cpus > 0).length < 2) return;
@@ -283,7 +291,15 @@ function inWholeTasks(root: Claim, bounds: Bounds): Bounds {
     }
   };
   root.children.forEach(visit);
-  return widened;
+  return new Map([...widened].map(([path, bound]) => [path, completed(path, bound)]));
+}
+
+/** Whether GPUs are short for a path: all want more than there is, or a limit above the path is reached. */
+function lacksGpus(scene: Scene, claim: Claim, path: string, most: number): boolean {
+  const limit = accepted(scene).find(({ role }) => role === claim.path)?.limits.gpus ?? Infinity;
+  if (most === 0 || claim.demand.gpus > most || claim.demand.gpus >= limit) return true;
+  const below = claim.children.find((child) => isWithin(path, child.path));
+  return below !== undefined && lacksGpus(scene, below, path, most);
 }
 
 /**
@@ -362,14 +378,19 @@ function compute(scene: Scene, wanted: Demand): Omit<Entitlements, 'despiteTiers
     ).map(([path, part]) => [path, combine(part, entitled.get(path) ?? {}, Math.min)]),
   );
   const ofBranch = { guaranteed, base, entitled };
+  const withAmpleGpus = (path: string, bound: Bound): Bound =>
+    SHARED.every((name) => !bound[name]) || lacksGpus(scene, root, path, usable.gpus)
+      ? bound
+      : { gpus: Infinity, ...bound };
   const uncut = {
-    guaranteed: inWholeTasks(root, guaranteed),
+    guaranteed: inWholeTasks(root, guaranteed, withAmpleGpus),
     base,
     entitled: inWholeTasks(root, entitled),
   };
   const cuts = cutBaseShares(root, uncut);
   const ofTasks = { ...uncut, base: new Map([...base, ...cuts]) };
   return {
+    guaranteeFor: (role, path) => withAmpleGpus(leafOf(role), guarantee(scene, path)),
     isCut: (role) => cuts.has(leafOf(role)),
     ofBranch: (cover, path) => ofBranch[cover].get(path) ?? {},
     ofTasks: (cover, role) => ofTasks[cover].get(leafOf(role)) ?? {},
@@ -386,6 +407,7 @@ export function entitlements(scene: Scene, demand?: Demand): Entitlements {
       (tierless ??= compute(scene, { ...wanted(), ignoresTiers: true })).ofTasks('entitled', role),
     ofBranch: (cover, path) => (known ??= compute(scene, wanted())).ofBranch(cover, path),
     ofTasks: (cover, role) => (known ??= compute(scene, wanted())).ofTasks(cover, role),
+    guaranteeFor: (role, path) => (known ??= compute(scene, wanted())).guaranteeFor(role, path),
     isCut: (role) => (known ??= compute(scene, wanted())).isCut(role),
   };
 }

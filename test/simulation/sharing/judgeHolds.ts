@@ -7,7 +7,7 @@ import { isWithin, type LivePod, waitingCount } from '../untidy/cluster.ts';
 import { gradeOfNext, SPARE } from '../untidy/essential.ts';
 import { outranks } from '../untidy/reference.ts';
 import { burstOf, isFollowing, passesBursts } from './bursts.ts';
-import { entitlements, guarantee, used } from './entitlements.ts';
+import { entitlements, used } from './entitlements.ts';
 import { type HoldChange, NOTICE_MS, type SharingOracle, SLACK_SECONDS } from './oracle.ts';
 import { hasRoom, withoutGuarantees } from './room.ts';
 import {
@@ -43,7 +43,9 @@ function mayTakeHeldRoom(scene: Scene, job: SharedJob, gatherer: SharedJob): boo
   const view = { scene, entitled: entitlements(scene) };
   const isGuaranteed = (taker: SharedJob, other: SharedJob, count: number): boolean =>
     branch(taker.role, other.role).some(
-      (path) => roomFor(taker.amounts, guarantee(scene, path), used(scene, path)) >= count,
+      (path) =>
+        roomFor(taker.amounts, view.entitled.guaranteeFor(taker.role, path), used(scene, path)) >=
+        count,
     );
   // Room that a preemption holds counts as used, and may take the gatherer beyond its bounds.
   const isSettled = scene.jobs.every((other) => other === job || openRecords(other).length === 0);

@@ -11,7 +11,7 @@ import {
   SPARE,
 } from '../untidy/essential.ts';
 import { refusingBudgets, subsets } from '../untidy/reference.ts';
-import { COVERS, type Cover, type Entitlements, guarantee, used } from './entitlements.ts';
+import { COVERS, type Cover, type Entitlements, used } from './entitlements.ts';
 import { placing } from './room.ts';
 import {
   activeTasks,
@@ -196,7 +196,7 @@ function standingOf(view: View, pod: LivePod, taker: SharedJob, mode: Mode): Sta
   const gone = Math.max(0, quorum(owner) - activeTasks(scene, owner).length);
   const needed = SHARED.filter((name) => pod.amounts[name]);
   const isAbove = (path: string, bound: Bound): boolean =>
-    needed.every((name) => bound[name] === undefined) ||
+    needed.every((name) => (bound[name] ?? Infinity) === Infinity) ||
     (needed.includes('gpus') && bound.gpus === undefined) ||
     needed.some(
       (name) =>
@@ -206,7 +206,7 @@ function standingOf(view: View, pod: LivePod, taker: SharedJob, mode: Mode): Sta
   const isBeyond = (cover: Cover): boolean =>
     exceeds(view, pod, cover, mode) &&
     (cover === 'guaranteed'
-      ? paths.every((path) => isAbove(path, guarantee(scene, path)))
+      ? paths.every((path) => isAbove(path, entitled.guaranteeFor(owner.role, path)))
       : isAbove(top, entitled.ofBranch(cover, top)));
   if (!isBeyond('guaranteed')) return 'guaranteed';
   if (isBeyond('entitled')) return 'borrowed';
@@ -245,15 +245,16 @@ export function staysWithin(
   { job, count }: { readonly job: SharedJob; readonly count: number },
   giver: string,
 ): boolean {
-  // A role's other work must not keep it from its GPUs, so only these count for a task that has any.
-  const size = job.amounts.gpus ? { gpus: job.amounts.gpus } : job.amounts;
+  // A role's other work must not keep it from its GPUs, so only these count for a task that has any, if the bound has a number of them.
+  const { gpus } = job.amounts;
+  const sizeIn = (bound: Bound) => (gpus && bound.gpus !== Infinity ? { gpus } : job.amounts);
   const fitsIn = (path: string, bound: Bound): boolean =>
-    roomFor(size, bound, used(scene, path)) >= count;
+    roomFor(sizeIn(bound), bound, used(scene, path)) >= count;
   const paths = branch(job.role, giver);
   const [top = ''] = paths;
   const isBranchWithin =
     cover === 'guaranteed'
-      ? paths.some((path) => fitsIn(path, guarantee(scene, path)))
+      ? paths.some((path) => fitsIn(path, entitled.guaranteeFor(job.role, path)))
       : fitsIn(top, entitled.ofBranch(cover, top));
   const leaf = leafOf(job.role);
   // The cut of a base share counts only against a role whose base share is cut too.
@@ -263,7 +264,7 @@ export function staysWithin(
   return (
     isBranchWithin &&
     fitsIn(leaf, own) &&
-    !(size.gpus && exceeds(...withNext({ scene, entitled }, job), cover, 'must'))
+    !(gpus && exceeds(...withNext({ scene, entitled }, job), cover, 'must'))
   );
 }
 

@@ -32,7 +32,12 @@ import { howToTurnOn, nameRoles, whenItComes } from '../../sharing/describeShare
 import { needsReclaim } from '../../sharing/rank.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
 import type { ShareBooks, WaitingClass } from '../../sharing/shareBooks.ts';
-import { boundAfter, type CountedClass, countCovered } from '../../sharing/taskClasses.ts';
+import {
+  type Bound,
+  boundAfter,
+  type CountedClass,
+  countCovered,
+} from '../../sharing/taskClasses.ts';
 
 // The messages have no amounts, so that they do not change with every task.
 
@@ -104,10 +109,15 @@ export function decideGuaranteeOccupied(
 ): ConditionValue | undefined {
   const inPool = inFirstPool(books, (scope, pool) => {
     // A pool's book has a part of the cluster guarantee, which tasks in other pools may meet.
+    const { book } = scope;
     const waiting = rowsWithin(scope.waiting, path).filter(
       (tasks) =>
-        fitsIn(tasks, unusedGuarantee(books.roles, path, books.heldBy(path))) ||
-        fitsIn(tasks, unusedGuarantee(rolesIn(books.roles, pool), path, scope.book.heldBy(path))),
+        fitsIn(tasks, book.guaranteeFor(tasks, books.roles, path), books.heldBy(path)) ||
+        fitsIn(
+          tasks,
+          book.guaranteeFor(tasks, rolesIn(books.roles, pool), path),
+          book.heldBy(path),
+        ),
     );
     return guaranteeOccupiedIn({ ...scope, waiting }, path);
   });
@@ -118,19 +128,18 @@ export function decideGuaranteeOccupied(
   return warning?.reason === 'HeldByProduction' ? warning : undefined;
 }
 
-const unusedGuarantee = (roles: ShareBook['roles'], path: string, held: Resources): Resources =>
-  boundAfter(specsByPath(roles).get(path)?.guarantees ?? {}, held);
-
-const fitsIn = ({ resources, count, minCount }: CountedClass, bound: Resources): boolean =>
-  countCovered(resources, bound) >= Math.min(count, minCount);
+const fitsIn = (tasks: CountedClass, guarantee: Bound, held: Resources): boolean =>
+  countCovered(tasks.resources, boundAfter(guarantee, held)) >=
+  Math.min(tasks.count, tasks.minCount);
 
 function guaranteeOccupiedIn(scope: Scope, path: string): ConditionValue | undefined {
   const { book, where } = scope;
   const waiting = rowsWithin(scope.waiting, path);
   if (waiting.length === 0) return undefined;
   const guarantees = specsByPath(book.roles).get(path)?.guarantees ?? {};
-  const unused = boundAfter(guarantees, book.heldBy(path));
-  const owed = waiting.filter((tasks) => fitsIn(tasks, unused));
+  const owed = waiting.filter((tasks) =>
+    fitsIn(tasks, book.guaranteeFor(tasks, book.roles, path), book.heldBy(path)),
+  );
   if (owed.length === 0) return undefined;
   const due = min(guarantees, weightedShareOf(book, path));
   const wanted = min(amountsOf(owed), subtract(due, book.heldBy(path)));

@@ -15,6 +15,7 @@ import { rolesIn } from '../../allocator/poolRoles.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { guaranteedRoles } from '../../allocator/unmetGuarantees.ts';
 import type { Entitlements } from '../decideEntitlements.ts';
+import { shortDevices } from '../shortDevices.ts';
 import { boundAfter, countWithin, mapBound, sumOfTasks } from '../taskClasses.ts';
 import { sumsByRole, unlentRoom } from '../unlentRoom.ts';
 import { type Account, charge, countAllowed, limitAccounts } from './accounts.ts';
@@ -48,7 +49,8 @@ export interface Division {
  */
 export function placeGuarantees(input: PoolsInput, division: Division) {
   const { counts, guaranteed, entitled } = division;
-  const bounds = asOneCluster(input, claimants(input, counts)).ofTasks.guaranteed;
+  const inCluster = { ...input, shortDevices: [...division.pools.values()].flatMap(shortDevices) };
+  const bounds = asOneCluster(inCluster, claimants(input, counts)).ofTasks.guaranteed;
   const covered = (first: Counts, wanted: Counts) =>
     wholeTasks(bounds, input.demand, { first, wanted });
   const before = totalOf(guaranteed, counts);

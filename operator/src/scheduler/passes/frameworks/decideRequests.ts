@@ -9,15 +9,15 @@ import { sharingAt } from '../../../allocator/sharingAt.ts';
 import type { AllocatorAgent } from '../../../allocator/types.ts';
 import { obstacleOn } from '../../../placement/preemption/agentObstacle.ts';
 import type { Forecast } from '../../../placement/preemption/forecast.ts';
-import { guaranteesOf } from '../../../sharing/levels.ts';
+import { guaranteesOf } from '../../../sharing/shareBook.ts';
 import type { ShareBooks } from '../../../sharing/shareBooks.ts';
 import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
 
-/** Returns the guarantee of a role and its use: in the cluster, and in a pool. */
+/** Returns the roles with their guarantees, and the use of one role: in the cluster, and in a pool. */
 const accountsOf = (books: ShareBooks, path: string, pool: string) => [
-  { guarantees: guaranteesOf(books.roles, path), held: books.heldBy(path) },
-  { guarantees: guaranteesOf(rolesIn(books.roles, pool), path), held: books.in(pool).heldBy(path) },
+  { roles: books.roles, held: books.heldBy(path) },
+  { roles: rolesIn(books.roles, pool), held: books.in(pool).heldBy(path) },
 ];
 
 /**
@@ -26,13 +26,14 @@ const accountsOf = (books: ShareBooks, path: string, pool: string) => [
  */
 export const guarantorsOf = (
   books: ShareBooks,
-  { role, resources }: TaskGroup,
+  group: TaskGroup,
   pool: string,
 ): readonly string[] =>
-  pathAndAncestors(role).filter((path) =>
-    accountsOf(books, path, pool).some(
-      ({ guarantees, held }) => countCovered(resources, boundAfter(guarantees, held)) > 0,
-    ),
+  pathAndAncestors(group.role).filter((path) =>
+    accountsOf(books, path, pool).some(({ roles, held }) => {
+      const guarantee = books.in(pool).guaranteeFor(group, roles, path);
+      return countCovered(group.resources, boundAfter(guarantee, held)) > 0;
+    }),
   );
 
 /** Maximum number of agents that are examined for one waiting task. */
@@ -79,7 +80,9 @@ function requestsIn(
     pathAndAncestors(role).every(
       (path) =>
         isWithin(group.role, path) ||
-        accountsOf(books, path, pool).every(({ guarantees, held }) => fits(guarantees, held)),
+        accountsOf(books, path, pool).every(({ roles, held }) =>
+          fits(guaranteesOf(roles, path), held),
+        ),
     );
   const { index, agents } = forecast;
   const kinds = index
