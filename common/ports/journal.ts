@@ -22,6 +22,8 @@ export type JournalKind = (typeof JOURNAL_KINDS)[number];
 /** Teams are charged by usage, so it does not expire. Neither do the gaps, which say where it is missing. */
 export const KEPT_KINDS = ['use', 'jobUse', 'gap'] as const satisfies readonly JournalKind[];
 
+export const isKept = ({ kind }: JournalEntry): boolean => KEPT_KINDS.some((kept) => kept === kind);
+
 export const isUsage = ({ kind }: JournalEntry): boolean => kind === 'use' || kind === 'jobUse';
 
 /** One recorded event. */
@@ -95,7 +97,7 @@ export interface RefusedEntry {
 export interface Journal {
   /**
    * Stores entries, skipping ids that are already stored. Resolves with the entries that the
-   * database refused because of their content, and with the losses that it has not reported yet.
+   * database refused because of their content or size, and with the losses that it has not reported yet.
    * *Errors*: if the call fails, some entries may not be stored; repeating the call stores the
    * rest.
    */

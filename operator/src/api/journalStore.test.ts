@@ -3,9 +3,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { type RunningServer, startServer } from '../../../common/http/server.ts';
-import type { Journal } from '../../../common/ports/journal.ts';
+import type { Journal, JournalEntry } from '../../../common/ports/journal.ts';
 import { JOURNAL_CALL_PATH } from '../../../common/schema/http/journalCall.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { describeJournal, entry, refuseRoleIn } from '../../../test/contract/journal.contract.ts';
@@ -71,6 +72,31 @@ test('the client of a journal server does not follow a redirect', async () => {
   try {
     await expect(journal.prune(0, 1)).rejects.toThrow('answered 307');
     expect(paths).toEqual([JOURNAL_CALL_PATH]);
+  } finally {
+    await journal.close();
+    server.close();
+  }
+});
+
+test('a batch that is refused for its size is split, and only an entry that is too large alone is lost', async () => {
+  const stored: string[] = [];
+  const server = createServer((request, response) => {
+    void text(request).then((body) => {
+      if (body.length > 1_000) return response.writeHead(413).end();
+      stored.push(...(JSON.parse(body) as { entries: JournalEntry[] }).entries.map(({ id }) => id));
+      return response.end('{"value":[]}');
+    });
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const journal = createHttpJournal({ kind: 'http', url });
+  const entries = ['a', 'b', 'c', 'd', 'e', 'f'].map((id) =>
+    entry(id, 1, id === 'b' ? { message: 'x'.repeat(1_000) } : {}),
+  );
+  try {
+    const reason = expect.stringContaining('413');
+    expect(await journal.append(entries)).toEqual([{ id: 'b', reason }]);
+    expect(stored).toEqual(['a', 'c', 'd', 'e', 'f']);
   } finally {
     await journal.close();
     server.close();

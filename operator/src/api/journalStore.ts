@@ -20,9 +20,7 @@ export interface JournalStoreOptions {
   readonly log: Logger;
 }
 
-/**
- * Maximum request size. It is large enough for a batch in which every entry has the maximum length.
- */
+/** Maximum request size. A client splits a batch that is larger. */
 const MAX_BYTES = 32 * 1024 * 1024;
 
 /**

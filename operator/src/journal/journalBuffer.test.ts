@@ -57,11 +57,37 @@ describe('JournalBuffer', () => {
     expect(buffer.waiting()).toBe(0);
   });
 
-  test('puts only one large entry with the hours of jobs in a batch', async () => {
+  test('puts only one large entry with the hours of jobs in a batch, and does not cut it', async () => {
     const { clock, buffer, batches } = harness();
-    for (const id of ['a', 'b']) buffer.record({ ...entry(id), kind: 'jobUse' });
+    const details = { jobs: 'x'.repeat(100_000) };
+    for (const id of ['a', 'b']) buffer.record({ ...entry(id), kind: 'jobUse', details });
     await clock.advance(2_000);
     expect(batches.map((batch) => batch.map(({ id }) => id))).toEqual([['a'], ['b']]);
+    expect(batches[0]?.[0]?.details).toEqual(details);
+  });
+
+  test('cuts a long text, and keeps the longest output of a task whole', async () => {
+    const { clock, buffer, batches } = harness();
+    const [long, lastLines] = ['😀'.repeat(300_000), 'ä'.repeat(4_096)];
+    buffer.record({ ...entry('a'), message: long, details: { reason: long, lastLines, code: 1 } });
+    await clock.advance(1_000);
+    const cut = `${'😀'.repeat(2_047)}\ufffd…`;
+    const { message = '', details = {} } = batches[0]?.[0] ?? {};
+    expect([message.length, String(details['reason']).length]).toEqual([4_096, 4_096]);
+    expect([message, details]).toEqual([cut, { reason: cut, lastLines, code: 1 }]);
+  });
+
+  test('bounds the bytes that wait, leaves room for usage and gaps, and frees what is written', async () => {
+    const { clock, state, buffer, written } = harness(50_000);
+    const large = (id: string) => ({ ...entry(id), message: '€'.repeat(4_000) });
+    for (let at = 0; at < 4_000; at += 1) buffer.record(large(String(at)));
+    const { lost } = state;
+    expect(lost).toBeGreaterThan(1_000);
+    for (const kind of ['use', 'gap'] as const) buffer.record({ ...large(kind), kind });
+    await buffer.flush();
+    buffer.record(large('later'));
+    await clock.advance(1_000);
+    expect([written().slice(-3), state.lost]).toEqual([['use', 'gap', 'later'], lost]);
   });
 
   test.each<Answer>(['refused', 'silent'])(

@@ -1,11 +1,12 @@
 import { type CancelTimer, type Clock, sleep, within } from '../../../common/ports/clock.ts';
 import {
-  isUsage,
+  isKept,
   type Journal,
   type JournalEntry,
   type RefusedEntry,
 } from '../../../common/ports/journal.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
+import { boundedEntry, bytesOf } from './entrySize.ts';
 import { gapEntry, type JournalGap } from './journalGap.ts';
 
 export interface JournalBufferOptions {
@@ -38,6 +39,7 @@ interface Report {
 }
 
 const MAX_ENTRIES = 50_000;
+const MAX_BYTES = 32 * 1024 * 1024;
 /**
  * Entries per batch. Copying a batch to the journal's thread blocks the event loop for a
  * millisecond or two.
@@ -63,6 +65,7 @@ const STOP_RETRY_MS = 500;
 export class JournalBuffer {
   readonly #options: JournalBufferOptions;
   readonly #waiting: JournalEntry[] = [];
+  #waitingBytes = 0;
   /** When the oldest waiting entry arrived, or when the journal last accepted a batch. */
   #waitingSinceMs = 0;
   #gap: Gap | undefined;
@@ -77,15 +80,18 @@ export class JournalBuffer {
     this.#options = options;
   }
 
-  record(entry: JournalEntry): void {
+  record(whole: JournalEntry): void {
     // Teams are charged by usage, so a flood of other entries must leave room for it.
-    const room = (this.#options.maxEntries ?? MAX_ENTRIES) * (isUsage(entry) ? 2 : 1);
-    if (this.#stopped || this.#waiting.length >= room) {
+    const { maxEntries = MAX_ENTRIES } = this.#options;
+    const fullness = Math.max(this.#waiting.length / maxEntries, this.#waitingBytes / MAX_BYTES);
+    if (this.#stopped || fullness >= (isKept(whole) ? 2 : 1)) {
       this.#lose('late', 1);
       return;
     }
     if (this.#waiting.length === 0) this.#waitingSinceMs = this.#options.clock.monotonicMs();
+    const entry = boundedEntry(whole);
     this.#waiting.push(entry);
+    this.#waitingBytes += bytesOf(entry);
     if (this.#writing === undefined) this.#plan(FLUSH_MS);
   }
 
@@ -211,6 +217,7 @@ export class JournalBuffer {
     if (this.#failing) log.info('journal writes have resumed');
     this.#failing = false;
     this.#waiting.splice(0, batch.length);
+    for (const entry of batch) this.#waitingBytes -= bytesOf(entry);
     this.#waitingSinceMs = this.#options.clock.monotonicMs();
     for (const { reason, lostEarlier } of refused) {
       if (lostEarlier === undefined) continue;

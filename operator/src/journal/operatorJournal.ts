@@ -1,5 +1,5 @@
 import { type Clock, within } from '../../../common/ports/clock.ts';
-import { isUsage, type Journal, type JournalEntry } from '../../../common/ports/journal.ts';
+import { isKept, type Journal, type JournalEntry } from '../../../common/ports/journal.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { ChangeCauses } from '../runtime/changeCauses.ts';
@@ -135,8 +135,7 @@ export class OperatorJournal {
 
   /** Returns the usage that the journal may lack: the running hour, and what waits in the buffer. */
   unwrittenUsage(): readonly JournalEntry[] {
-    const waiting = this.#options.journal.unconfirmed();
-    const kept = waiting.filter((entry) => isUsage(entry) || entry.kind === 'gap');
+    const kept = this.#options.journal.unconfirmed().filter(isKept);
     return [...kept, ...this.#roleUse.running().entries];
   }
 

@@ -1,4 +1,8 @@
-import { OperatorClient, type OperatorRequest } from '../../../../common/http/operatorClient.ts';
+import {
+  OperatorClient,
+  OperatorRefusal,
+  type OperatorRequest,
+} from '../../../../common/http/operatorClient.ts';
 import { USAGE_REPORT_MS, type UsageSums } from '../../../../common/model/usageRows.ts';
 import type {
   Journal,
@@ -35,9 +39,18 @@ class HttpJournal implements Journal {
     });
   }
 
+  /** A batch that is too large for the store, or for a proxy before it, is sent in halves. */
   async append(entries: readonly JournalEntry[]): Promise<readonly RefusedEntry[]> {
     if (entries.length === 0) return [];
-    return (await this.#call({ method: 'append', entries })) as readonly RefusedEntry[];
+    try {
+      return (await this.#call({ method: 'append', entries })) as readonly RefusedEntry[];
+    } catch (error) {
+      if (!(error instanceof OperatorRefusal) || error.status !== 413) throw error;
+      if (entries.length === 1) return entries.map(({ id }) => ({ id, reason: error.message }));
+      const half = Math.ceil(entries.length / 2);
+      const refused = await this.append(entries.slice(0, half));
+      return [...refused, ...(await this.append(entries.slice(half)))];
+    }
   }
 
   async read(query: JournalQuery): Promise<JournalPage> {
