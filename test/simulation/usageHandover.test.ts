@@ -2,6 +2,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { Journal, JournalKind } from '../../common/ports/journal.ts';
 import type { Rng } from '../../common/ports/rng.ts';
+import { CONFIG_MAPS, LEASES } from '../../common/schema/kubeKinds.ts';
 import { ADHOC_JOBS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { JournalBuffer } from '../../operator/src/journal/journalBuffer.ts';
 import { createSqlJournal } from '../../operator/src/journal/store/sqlJournal.ts';
@@ -13,7 +14,14 @@ import { plainWorld } from './exampleWorld.ts';
 import { isTerminal } from './podFacts.ts';
 
 const [SECOND, MINUTE, HOUR] = [1_000, 60_000, 3_600_000];
+const CHECKPOINT = { namespace: 'mezzo-system', name: 'mezzo-past-use' };
 const template = { image: 'shop:1', resources: { cpus: '1', mem: '64Mi' } };
+
+interface Setup {
+  readonly offsetMs?: number;
+  readonly hasJournal?: boolean;
+  readonly history?: Pick<Journal, 'read'>;
+}
 
 /** A cluster with one service, in which every task has one CPU, and a journal that can fail. */
 class Cluster {
@@ -48,8 +56,15 @@ class Cluster {
     return [];
   };
 
+  /** Returns the seconds since a time that the usage report lists as missing. */
+  async listedSince(fromMs: number): Promise<number> {
+    const toMs = this.clock.nowMs() - 10 * SECOND;
+    const { missing } = await this.journal.sumUsage({ fromMs, toMs, unwritten: [] });
+    return missing.reduce((sum, hole) => sum + hole.toMs - hole.fromMs, 0) / SECOND;
+  }
+
   /** Starts an operator, which leads or stands by. */
-  async start({ offsetMs = 0, hasJournal = true } = {}) {
+  async start({ offsetMs = 0, hasJournal = true, history = this.journal }: Setup = {}) {
     this.#started += 1;
     const [identity, clock] = [`operator-${this.#started}`, this.clock.forProcess({ offsetMs })];
     const buffer = new JournalBuffer({
@@ -64,7 +79,7 @@ class Cluster {
       clock,
       recounts: false,
       config: { identity },
-      ...(hasJournal && { journal: buffer, history: this.journal }),
+      ...(hasJournal && { journal: buffer, history }),
     });
     await operator.start();
     const exit = () => operator.stop().then(() => buffer.stop());
@@ -204,4 +219,79 @@ test('the term of a leader that reads no checkpoint is left to it, and the check
   const next = await cluster.start();
   await next.leads();
   expect(Math.abs((await cluster.missingAfter(next)) - 180)).toBeLessThan(5);
+});
+
+/** Plays an outage, and returns the seconds that the report lacks, and those that it lists as missing. */
+async function afterOutage(minutes: number, second: (cluster: Cluster) => Promise<void>) {
+  const { cluster, leader } = await led(125 * SECOND);
+  const fromMs = cluster.clock.nowMs() - MINUTE;
+  leader.clock.kill();
+  await cluster.clock.advance(minutes * MINUTE);
+  await second(cluster);
+  const third = await cluster.start();
+  await third.leads();
+  await cluster.clock.advance(MINUTE);
+  const lacks = await cluster.missingAfter(third);
+  return { lacks, listed: await cluster.listedSince(fromMs) };
+}
+
+/** Starts an operator that cannot save a checkpoint, and kills it after it has led for a while. */
+async function crashUnsaved(cluster: Cluster, hasJournal: boolean): Promise<void> {
+  const checkpoint = () => cluster.world.api.get(CONFIG_MAPS, CHECKPOINT);
+  const { binaryData } = checkpoint() as { binaryData?: object };
+  const second = await cluster.start({ hasJournal });
+  await second.leads();
+  await cluster.clock.advance(2 * SECOND);
+  second.clock.kill();
+  cluster.world.api.patch(CONFIG_MAPS, CHECKPOINT, 'merge', { binaryData });
+}
+
+test.each([
+  { minutes: 3, hasJournal: false, did: 'recorded nothing' },
+  { minutes: 30, hasJournal: false, did: 'recorded nothing' },
+  { minutes: 3, hasJournal: true, did: 'filled it in, but saved no checkpoint' },
+])(
+  'an outage of $minutes minutes is charged once if the next leader $did',
+  async ({ minutes, hasJournal }) => {
+    const { lacks, listed } = await afterOutage(minutes, (all) => crashUnsaved(all, hasJournal));
+    expect(lacks).toBeGreaterThan(0);
+    expect(lacks).toBeLessThan(90);
+    expect(Math.abs(lacks - listed)).toBeLessThan(2);
+  },
+);
+
+test('an outage is listed as missing if the next leader crashes while it waits for the journal', async () => {
+  const { lacks, listed } = await afterOutage(30, async (cluster) => {
+    cluster.journalIs = 'away';
+    const second = await cluster.start({ history: { read: () => new Promise(() => undefined) } });
+    await second.leads();
+    await cluster.clock.advance(MINUTE + SECOND);
+    second.clock.kill();
+    cluster.journalIs = 'up';
+  });
+  expect(Math.abs(lacks - listed)).toBeLessThan(2);
+});
+
+test('an outage after a stop is charged, although the Lease was deleted', async () => {
+  const { cluster, leader } = await led(MINUTE);
+  leader.stop();
+  await cluster.clock.advance(3 * MINUTE);
+  cluster.world.api.delete(LEASES, { ...CHECKPOINT, name: 'mezzo-operator' });
+  const next = await cluster.start();
+  await next.leads();
+  expect(Math.abs(await cluster.missingAfter(next))).toBeLessThan(1);
+});
+
+test('leaders of an idle cluster, which save no checkpoint, leave no gap', async () => {
+  const { cluster, ...first } = await led(MINUTE);
+  let { leader } = first;
+  cluster.world.api.delete(SERVICE_JOBS, { namespace: 'shop', name: 'web' });
+  await cluster.clock.advance(HOUR + 5 * MINUTE);
+  for (let change = 0; change < 3; change += 1) {
+    leader.clock.kill();
+    leader = await cluster.start();
+    await leader.leads();
+    await cluster.clock.advance(MINUTE);
+  }
+  expect(await cluster.entries('gap')).toEqual([]);
 });

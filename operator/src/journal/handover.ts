@@ -3,14 +3,10 @@ import type { Journal, JournalEntry } from '../../../common/ports/journal.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Checkpoint } from './checkpoint.ts';
 import type { CheckpointStore } from './checkpointStore.ts';
-import {
-  decideLeaderlessUse,
-  decideMeteredUntil,
-  type Takeover,
-} from './entries/decideTakeover.ts';
+import { decideLeaderlessUse, decideUnmetered, type Takeover } from './entries/decideTakeover.ts';
 import { unmeteredEntry } from './journalGap.ts';
 import type { RoleUseMeter } from './roleUseMeter.ts';
-import { HOUR_MS } from './useEntries.ts';
+import { HOUR_MS, type Period } from './useEntries.ts';
 
 interface Options {
   readonly clock: Clock;
@@ -47,6 +43,8 @@ export class Handover {
   readonly #term: Pick<Checkpoint, 'scheduler' | 'epoch'>;
   /** Kept until the former checkpoint is read, which must happen before it is replaced. */
   #takeover: Takeover | undefined;
+  /** Stands in the checkpoint for usage that is not filled in yet, in case this leader crashes too. */
+  #unfilled: readonly JournalEntry[] = [];
   #saving = Promise.resolve(false);
 
   constructor({ takeover, ...options }: Options) {
@@ -77,55 +75,57 @@ export class Handover {
       ...this.#term,
       meteredUntilMs: untilMs,
       meter: signal.aborted ? 'stopped' : 'running',
-      entries: [...unconfirmed(), ...entries],
+      entries: [...this.#unfilled, ...unconfirmed(), ...entries],
     });
   }
 
   #inherit(takeover: Takeover, checkpoint: Checkpoint | undefined): void {
     const { record } = this.#options;
+    const { startMs, scheduler } = takeover;
     for (const entry of checkpoint?.entries ?? []) record(entry);
-    for (const entry of unsavedUsage(takeover, checkpoint)) record(entry);
-    const fromMs = decideMeteredUntil(takeover, checkpoint);
-    if (takeover.startMs - fromMs > UNCHECKED_MS) void this.#recordLongAbsence(takeover, fromMs);
-    else for (const entry of decideLeaderlessUse(takeover, fromMs)) record(entry);
+    const { leaderless, unsaved } = decideUnmetered(takeover, checkpoint);
+    if (checkpoint && unsaved) {
+      const gap = { ...unsaved, scheduler: checkpoint.scheduler };
+      record(unmeteredEntry(gap, 'the previous operator ended without saving it', scheduler));
+    }
+    // A leader that left no checkpoint may still have filled in the time before its term.
+    const sinceMs = leaderless[0]?.sinceMs ?? startMs;
+    if (leaderless.length === 1 && startMs - sinceMs <= UNCHECKED_MS) {
+      this.#fillIn(takeover, leaderless, sinceMs);
+      return;
+    }
+    const why = 'no operator led, and the next one ended before it could fill that time in';
+    this.#unfilled = [unmeteredEntry({ scheduler, sinceMs, untilMs: startMs }, why, scheduler)];
+    void this.#fillInChecked(takeover, leaderless, sinceMs);
   }
 
-  async #recordLongAbsence(takeover: Takeover, leaseEndMs: number): Promise<void> {
+  #fillIn(takeover: Takeover, leaderless: readonly Period[], fromMs: number): void {
+    for (const { sinceMs, untilMs } of leaderless) {
+      const period = { sinceMs: Math.max(sinceMs, fromMs), untilMs };
+      for (const entry of decideLeaderlessUse(takeover, period)) this.#options.record(entry);
+    }
+  }
+
+  /** Fills in only the time after the journal's last usage. */
+  async #fillInChecked(takeover: Takeover, leaderless: readonly Period[], fromMs: number) {
     const { history, record, clock, log, signal } = this.#options;
     const { startMs, scheduler } = takeover;
     while (!signal.aborted)
       try {
         const page = await history?.read({ kind: 'use', untilMs: startMs, limit: 1 });
-        const sinceMs = Math.max(leaseEndMs, page?.entries[0]?.timestampMs ?? 0);
+        const sinceMs = Math.max(fromMs, page?.entries[0]?.timestampMs ?? 0);
         const untilMs = Math.max(sinceMs, startMs - MAX_LEADERLESS_MS);
-        const why = 'no operator led for more than a day';
+        const why = 'no operator recorded it for more than a day';
         if (sinceMs < untilMs)
           record(unmeteredEntry({ scheduler, sinceMs, untilMs }, why, scheduler));
-        for (const entry of decideLeaderlessUse(takeover, untilMs)) record(entry);
+        this.#fillIn(takeover, leaderless, untilMs);
+        this.#unfilled = [];
+        void this.save();
         return;
       } catch (error) {
         log.debug('the journal cannot be searched for the last recorded usage', { error });
         await sleep(clock, RETRY_MS, signal).catch(() => undefined);
       }
-    const why = 'no operator led, and the journal was unavailable afterwards';
-    record(unmeteredEntry({ scheduler, sinceMs: leaseEndMs, untilMs: startMs }, why, scheduler));
+    for (const entry of this.#unfilled) record(entry);
   }
-}
-
-/** Returns a gap for the time that the former leader metered after its last checkpoint. */
-function unsavedUsage(
-  { epoch, former, scheduler }: Takeover,
-  checkpoint: Checkpoint | undefined,
-): readonly JournalEntry[] {
-  if (former === undefined || checkpoint?.meter !== 'running' || checkpoint.epoch !== epoch - 1)
-    return [];
-  const gap = {
-    scheduler: checkpoint.scheduler,
-    sinceMs: checkpoint.meteredUntilMs,
-    untilMs: former.latestEndMs,
-  };
-  const hadUsage = checkpoint.entries.some(({ kind }) => kind === 'use');
-  return hadUsage && gap.sinceMs < gap.untilMs
-    ? [unmeteredEntry(gap, 'the previous operator ended without saving it', scheduler)]
-    : [];
 }

@@ -210,7 +210,8 @@ export class LeaderElection implements Leadership {
     const renewedMs = Date.parse(this.formerRenewal() ?? '');
     if (Number.isNaN(renewedMs)) return undefined;
     const latestEndMs = renewedMs + (isReleased(this.#formerLease) ? 0 : this.#renewDeadlineMs);
-    return { latestEndMs, clockBehindMs: this.#holderClock.behindMs() };
+    const startMs = Date.parse(this.#formerLease?.spec?.acquireTime ?? '') || renewedMs;
+    return { startMs, latestEndMs, clockBehindMs: this.#holderClock.behindMs() };
   }
 
   /** When the last successful renewal runs out, or ran out. */

@@ -4,7 +4,7 @@ import { isoTime } from '../../../../common/model/timestamps.ts';
 import { guestPod } from '../../../../test/support/guestPod.ts';
 import type { Checkpoint } from '../checkpoint.ts';
 import { HOUR_MS } from '../useEntries.ts';
-import { decideLeaderlessUse, decideMeteredUntil, type Takeover } from './decideTakeover.ts';
+import { decideLeaderlessUse, decideUnmetered, type Takeover } from './decideTakeover.ts';
 
 const TAKEOVER: Takeover = {
   scheduler: 'new',
@@ -15,7 +15,8 @@ const TAKEOVER: Takeover = {
   poolOf: () => undefined,
   jobOf: () => 'Deployment/apps/web',
 };
-const former = (clockBehindMs: number) => ({ latestEndMs: 60, clockBehindMs }) as FormerTerm;
+const former = (clockBehindMs: number) =>
+  ({ startMs: 50, latestEndMs: 60, clockBehindMs }) satisfies FormerTerm;
 const left = (meter: Checkpoint['meter'], epoch: number) => ({
   scheduler: 'old',
   epoch,
@@ -33,7 +34,8 @@ test.each([
   ['its clock was behind', former(7), undefined, 67],
   ['its clock was far behind', former(70), undefined, 100],
 ])('how far the former leader has metered if %s', (_when, term, checkpoint, untilMs) => {
-  expect(decideMeteredUntil({ ...TAKEOVER, former: term }, checkpoint)).toBe(untilMs);
+  const { leaderless } = decideUnmetered({ ...TAKEOVER, former: term }, checkpoint);
+  expect(leaderless).toEqual([{ sinceMs: untilMs, untilMs: 100 }]);
 });
 
 const endedAt = (hours: number) => ({
@@ -53,7 +55,7 @@ test.each([
   { when: 'failed without a node', pod: guestPod('a', 'failed', { ...endedAt(1.5), spec: { nodeName: '' } }), hours: [] },
   { when: 'waited', pod: guestPod('a', 'gated'), hours: [] },
 ])('between 1:00 and 2:30, a Pod that $when held $hours (from, until, CPU hours)', ({ pod, hours }) => {
-  const entries = decideLeaderlessUse({ ...TAKEOVER, startMs: 2.5 * HOUR_MS, pods: [pod] }, HOUR_MS);
+  const entries = decideLeaderlessUse({ ...TAKEOVER, startMs: 2.5 * HOUR_MS, pods: [pod] }, { sinceMs: HOUR_MS, untilMs: 2.5 * HOUR_MS });
   expect(entries.filter(({ kind }) => kind === 'use').map(({ details }) => details)).toEqual(
     hours.map(([from = 0, until = 0, held]) => ({ sinceMs: from * HOUR_MS, untilMs: until * HOUR_MS, heldCpuHours: held, unmeasuredCpuHours: held, usedCpuHours: 0, heldMemoryGibHours: 0, unmeasuredMemoryGibHours: 0, usedMemoryGibHours: 0 })),
   );
@@ -61,6 +63,9 @@ test.each([
 
 test('no entry reaches past a full hour, so that each belongs to one day', () => {
   const takeover = { ...TAKEOVER, startMs: 24.25 * HOUR_MS, pods: [guestPod('a', 'ready')] };
-  const ends = decideLeaderlessUse(takeover, 23.5 * HOUR_MS).map((entry) => entry.timestampMs);
+  const ends = decideLeaderlessUse(takeover, {
+    sinceMs: 23.5 * HOUR_MS,
+    untilMs: takeover.startMs,
+  }).map((entry) => entry.timestampMs);
   expect([...new Set(ends)]).toEqual([24 * HOUR_MS, 24.25 * HOUR_MS]);
 });
