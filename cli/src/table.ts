@@ -1,4 +1,4 @@
-import { escapeControls, wrap } from './terminal.ts';
+import { inOneLine, wrap } from './terminal.ts';
 
 /**
  * A table column. A `wide` column appears only with `-o wide`. In a narrow terminal, `minor`
@@ -31,7 +31,7 @@ const KEY_COLUMNS = 2;
 const MIN_TEXT_WIDTH = 30;
 
 const cellText = <T>([, cell]: Column<T>, object: T): string =>
-  escapeControls(String(cell(object) ?? '').replace(/[\r\n\t]+/g, ' ')) || EMPTY;
+  inOneLine(String(cell(object) ?? '')) || EMPTY;
 
 function measure<T>(column: Column<T>, objects: readonly T[]): SizedColumn<T> {
   const cells = objects.map((object) => cellText(column, object));

@@ -13,6 +13,15 @@ function visible(character: string): string {
 /** Makes control characters visible, so that a terminal does not obey them. ESC becomes `^[`. */
 export const escapeControls = (text: string): string => text.replace(CONTROL, visible);
 
+/** Like `escapeControls`, and also turns line breaks and tabs into spaces. */
+export const inOneLine = (text: string): string => escapeControls(text.replace(/[\r\n\t]+/g, ' '));
+
+/** Returns data with each text in one line, so that no user's text adds lines to a report about it. */
+export const withOneLineTexts = <T>(data: T): T =>
+  JSON.parse(JSON.stringify(data), (_name, value: unknown) =>
+    typeof value === 'string' ? inOneLine(value) : value,
+  ) as T;
+
 /** Returns JSON in which the control characters that `JSON.stringify` keeps are escaped too. */
 export const jsonOf = (data: unknown, indent?: number): string =>
   JSON.stringify(data, null, indent).replace(CONTROL, unicodeEscape);

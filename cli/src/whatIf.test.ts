@@ -1,9 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { describeAnswer, type WhatIfAnswer } from '../../common/model/whatIfText.ts';
+import type { Call } from './command.ts';
 import type { KubeObject } from './objects.ts';
 import type { Ask } from './operator/askOperator.ts';
 import { type AskIn, answerManifest } from './whatIf.ts';
-import { questionsOf } from './whatIfQuestions.ts';
+import { gatherManifest, questionsOf } from './whatIfQuestions.ts';
 
 const answer = (more: Partial<WhatIfAnswer>): WhatIfAnswer => ({
   running: 0,
@@ -185,4 +186,38 @@ test('fails if no account may ask about a workload', async () => {
     notes: [],
   }));
   await expect(answerManifest(TWO, refusing)).rejects.toThrow('You may not list');
+});
+
+test('a text with a line break adds no line to the answer', async () => {
+  const report = async (text: string) => {
+    const job = { kind: 'Pod', metadata: { name: 'web', namespace: 'shop' } };
+    const reply = { answers: [answer({ why: text, uncertain: text })], notes: [text] };
+    const askIn: AskIn = (_namespace, work) => work((() => Promise.resolve(reply)) as Ask);
+    const manifest = { questions: [{ name: text, job }], objects: [], newNamespaces: new Set('') };
+    return (await answerManifest(manifest, askIn)).text;
+  };
+  expect(await report('a\nb')).toBe(await report('a b'));
+});
+
+const many = (count: number, kind: string, metadata: (at: number) => object = () => ({})) =>
+  Array.from({ length: count }, (_item, at) => ({
+    apiVersion: 'v1',
+    kind,
+    metadata: { name: `a-${at}`, ...metadata(at) },
+    spec: { containers: [] },
+  }));
+
+// biome-ignore format: a table
+test.each([
+  ['501 workloads', many(501, 'Pod'), 'over 500 workloads'],
+  ['51 namespaces', many(51, 'Pod', (at) => ({ namespace: `n-${at}` })), 'over 50 namespaces'],
+  ['1,001 other objects', [...many(1, 'Pod'), ...many(1_001, 'Namespace')], 'over 1000 objects'],
+  ['5 MB of workloads', many(5, 'Pod', () => ({ annotations: { a: 'x'.repeat(1e6) } })), 'over 4194304 bytes'],
+  ['500 workloads, each written twice', [...many(500, 'Pod'), ...many(500, 'Pod')], 'dry run'],
+  ['5 MB in 2,000 ConfigMaps', [...many(1, 'Pod'), ...many(2_000, 'ConfigMap', () => ({ annotations: { a: 'x'.repeat(2_500) } })).map(({ spec: _spec, ...map }) => map)], 'dry run'],
+])('the bounds come before any dry run: %s', async (_what, written, error) => {
+  const dryRun = () => Promise.reject(new Error('dry run'));
+  const cluster = { in: () => cluster, namespace: () => Promise.resolve('shop'), find: dryRun, tryOut: dryRun };
+  const call = { cluster, options: { filename: 'a.yaml' }, now: new Date(0) } as unknown as Call;
+  await expect(gatherManifest(call, written)).rejects.toThrow(error);
 });

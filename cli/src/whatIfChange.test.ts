@@ -121,3 +121,13 @@ test("the operator's settings come from its Pod, with the variables filled in", 
     version: '1',
   });
 });
+
+test('a name with a line break adds no line to the report', () => {
+  const report = (name: string) =>
+    describePreview({
+      victims: [{ ...pod, workload: name, rule: 'Drain', why: name, afterSeconds: 3 }],
+      refused: [{ object: name, reason: 'RoleNotFound', message: name }],
+      notSimulated: [{ what: name, mayEvict: true }],
+    });
+  expect(report('web\r\nNo Pod would be evicted.')).toBe(report('web No Pod would be evicted.'));
+});

@@ -7,7 +7,7 @@ import type {
   Victim,
 } from '../../common/schema/changePreview.ts';
 import { type Column, formatTable, type TableStyle } from './table.ts';
-import { escapeControls } from './terminal.ts';
+import { withOneLineTexts } from './terminal.ts';
 
 const POD_COLUMNS: readonly Column<PreviewedPod>[] = [
   ['POD', ({ pod }) => pod],
@@ -42,21 +42,22 @@ const ROLE_COLUMNS: readonly Column<RoleRow>[] = [
 const podsIn = ({ length }: readonly unknown[]): string =>
   length === 0 ? 'No Pod' : `${length} ${length === 1 ? 'Pod' : 'Pods'}`;
 
-export function describePreview(preview: ChangePreview, style?: TableStyle): string {
+export function describePreview(data: ChangePreview, style?: TableStyle): string {
+  const preview = withOneLineTexts(data);
   const { victims, starts = [], roles = [], evictedAnyway, refused, notSimulated } = preview;
   const table = <T>(title: string, columns: readonly Column<T>[], rows: readonly T[]) =>
     rows.length === 0 ? `${title}.` : `${title}:\n${formatTable(columns, rows, style)}`;
   const gaps = (title: string, mayEvict: boolean) => {
     const some = notSimulated.filter((gap) => gap.mayEvict === mayEvict);
-    return some[0] && [title, ...some.map(({ what }) => escapeControls(what))].join('\n  - ');
+    return some[0] && [title, ...some.map(({ what }) => what)].join('\n  - ');
   };
   const verdict =
     victims?.length === 0 && notSimulated.some(({ mayEvict }) => mayEvict)
       ? 'Pods could be evicted by something that was not simulated'
       : `${podsIn(victims ?? []).replace('Pod', evictedAnyway ? 'further Pod' : 'Pod')} would be evicted`;
   return [
-    ...refused.map(({ object, reason, message }) =>
-      escapeControls(`Mezzo would refuse ${object} (${reason}): ${message}`),
+    ...refused.map(
+      ({ object, reason, message }) => `Mezzo would refuse ${object} (${reason}): ${message}`,
     ),
     victims && table(verdict, VICTIM_COLUMNS, victims),
     evictedAnyway && `Evictions that would also happen without the change: ${evictedAnyway}.`,

@@ -1,6 +1,6 @@
 import { errorMessage } from '../../common/model/errorMessage.ts';
 import { scheduledRunOf } from '../../common/schema/cronRun.ts';
-import { effectOf, groupOf } from '../../common/schema/http/whatIfKinds.ts';
+import { effectOf, groupOf, MANIFEST_LIMITS } from '../../common/schema/http/whatIfKinds.ts';
 import { isWorkload } from '../../common/schema/workloadKinds.ts';
 import type { Cluster } from './cluster.ts';
 import { type Call, listOf } from './command.ts';
@@ -55,22 +55,24 @@ export async function gatherManifest(
   const { cluster, options, now } = call;
   const source = sourceOf(options);
   const current = await cluster.namespace();
-  const newNamespaces = await findNewNamespaces(cluster, written);
   // Published manifests often name a namespace that the cluster lacks, so `-n` replaces it.
   const namespaceOf = (object: KubeObject): string =>
     options['namespace'] && !isOfMezzo(object) ? current : (object.metadata.namespace ?? current);
+  const keyOf = (object: KubeObject): unknown =>
+    object.metadata.name
+      ? [groupOf(object), object.kind, namespaceOf(object), object.metadata.name].join('/')
+      : object;
+  // Of two versions of one object, `kubectl apply` leaves the later.
+  const applied = [...new Map(written.map((object) => [keyOf(object), object])).values()];
+  checkBounds(applied, namespaceOf);
+  const newNamespaces = await findNewNamespaces(cluster, applied);
   const isUntried = (object: KubeObject): boolean =>
     newNamespaces.has(namespaceOf(object)) && (isJob(object) || isCron(object));
   const own = written.filter((object) => isOfMezzo(object) && !isUntried(object));
   // This dry run fails if the user may not create the objects.
   const tried = own.length === 0 ? [] : await tryOut(cluster, listOf(own), source);
   const [questions, objects] = [[] as Question[], [] as KubeObject[]];
-  const keyOf = (object: KubeObject): unknown =>
-    object.metadata.name
-      ? [groupOf(object), object.kind, namespaceOf(object), object.metadata.name].join('/')
-      : object;
-  // Of two versions of one object, `kubectl apply` leaves the later.
-  for (const each of new Map(written.map((object) => [keyOf(object), object])).values()) {
+  for (const each of applied) {
     const namespace = namespaceOf(each);
     const placed = { ...each, metadata: { ...each.metadata, name: writtenName(each), namespace } };
     const object = tried[own.indexOf(each)] ?? placed;
@@ -93,6 +95,20 @@ export async function gatherManifest(
     else if (!isOfMezzo(each) && templatesIn(each).length > 0) objects.push(headOf(placed));
   }
   return { questions, objects, newNamespaces };
+}
+
+/** The operator would refuse the manifest too, but only after the dry runs, each of which starts kubectl. */
+function checkBounds(all: readonly KubeObject[], namespaceOf: (object: KubeObject) => string) {
+  const workloads = all.filter(asksAbout);
+  const size: Record<string, number> = {
+    workloads: workloads.length,
+    objects: all.filter((object) => !asksAbout(object) && effectOf(object) !== undefined).length,
+    namespaces: new Set(workloads.map(namespaceOf)).size,
+    bytes: Buffer.byteLength(JSON.stringify(workloads)),
+  } satisfies Record<keyof typeof MANIFEST_LIMITS, number>;
+  for (const [what, most] of Object.entries(MANIFEST_LIMITS))
+    if ((size[what] ?? 0) > most)
+      throw new Error(`the manifest has over ${most} ${what}; ask about a part of the manifest`);
 }
 
 const tryOut = (cluster: Cluster, object: object, source?: string) =>

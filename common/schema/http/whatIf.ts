@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { ADHOC_JOBS, API_VERSION, SERVICE_JOBS } from '../mezzoKinds.ts';
 import { isWorkload } from '../workloadKinds.ts';
+import { MANIFEST_LIMITS } from './whatIfKinds.ts';
 
 export const WHAT_IF_PATH = '/api/what-if';
 
@@ -42,9 +43,6 @@ export const ImaginedWorkload = z
   .refine(isWorkload, { path: ['kind'], message: 'Mezzo does not know the Pods of this kind' });
 
 export const WHAT_IF_MANIFEST_PATH = `${WHAT_IF_PATH}/manifest`;
-
-/** The most that one question may have. */
-export const MANIFEST_LIMITS = { workloads: 500, objects: 1_000, namespaces: 50 } as const;
 
 /** An object that is no workload. `whatIfKinds.ts` says what each kind means for the answer. */
 const ImaginedObject = z.looseObject({

@@ -46,3 +46,11 @@ export const effectOf = (object: Typed): Effect | undefined =>
 
 export const nameOf = (object: Typed & { readonly metadata: { readonly name: string } }): string =>
   `${object.kind} ${object.metadata.name}`;
+
+/** The most that one question may have. */
+export const MANIFEST_LIMITS = {
+  workloads: 500,
+  objects: 1_000,
+  namespaces: 50,
+  bytes: 4 * 1024 * 1024,
+} as const;

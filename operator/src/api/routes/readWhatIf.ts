@@ -5,11 +5,15 @@ import {
   IMAGINED_KINDS,
   ImaginedHead,
   ImaginedWorkload,
-  MANIFEST_LIMITS,
   ManifestQuestion,
   READ_FIELDS,
 } from '../../../../common/schema/http/whatIf.ts';
-import { effectOf, groupOf, nameOf } from '../../../../common/schema/http/whatIfKinds.ts';
+import {
+  effectOf,
+  groupOf,
+  MANIFEST_LIMITS,
+  nameOf,
+} from '../../../../common/schema/http/whatIfKinds.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
 import { GROUP, QUOTAS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
