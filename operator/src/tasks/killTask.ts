@@ -8,6 +8,7 @@ import { missingRight } from '../runtime/missingRight.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import type { World } from '../runtime/world.ts';
 import { STOP_DEADLINE_SECONDS } from './containerFacts.ts';
+import { isEvicted } from './endCause.ts';
 import { type EvictionApi, evictPod } from './evictPod.ts';
 import {
   readJobOf,
@@ -29,7 +30,7 @@ import { clearKillReason, isGoneOrReplaced, UNTRACKED } from './taskWrites.ts';
 
 export interface KillTools {
   readonly kube: EvictionApi & Pick<KubeApi, 'patch'>;
-  readonly world: Pick<World, 'serviceJobs' | 'adhocJobs' | 'evictions'>;
+  readonly world: Pick<World, 'serviceJobs' | 'adhocJobs' | 'evictions' | 'pods'>;
   readonly recorder: Recorder;
 }
 
@@ -150,6 +151,20 @@ function end(tools: KillTools, task: TaskView, order: KillTaskOrder, fate?: stri
   return { kind: 'stopped' };
 }
 
+/**
+ * After a lost reply, the Pod may keep running. Or it is evicted, and then no next try would record
+ * the event. So the event waits until the Pod's deletion shows which it was.
+ */
+function endIfEvicted(tools: KillTools, task: TaskView, order: KillTaskOrder): void {
+  const isByOrder = (pod: Pod): boolean =>
+    pod.guest === undefined
+      ? pod.metadata.annotations?.[ANNOTATION.killReason] === order.why
+      : isEvicted(pod) || !heeds(order.cause, 'budget');
+  tools.world.evictions.awaitDeletion(tools.world.pods, task.pod, (pod) => {
+    if (pod === undefined || isByOrder(pod)) end(tools, task, order);
+  });
+}
+
 async function deleteTask(
   tools: KillTools,
   task: TaskView,
@@ -200,8 +215,7 @@ async function evictTask(
       await tools.world.evictions
         .send(pod.metadata.uid ?? '', order.why, request)
         .catch((error) => {
-          // If the eviction has happened, there is no next try.
-          if (isKubeError(error, 'unknownOutcome')) end(tools, task, order);
+          if (isKubeError(error, 'unknownOutcome')) endIfEvicted(tools, task, order);
           throw error;
         });
     return end(tools, task, order);
@@ -246,8 +260,7 @@ async function evictGuest(
       await world.evictions.send(pod.metadata.uid ?? '', why, request),
     );
   } catch (error) {
-    // The Pod may be gone before the next try.
-    if (isKubeError(error, 'unknownOutcome')) end(tools, task, order);
+    if (isKubeError(error, 'unknownOutcome')) endIfEvicted(tools, task, order);
     const outcome = outcomeOfFailure(error);
     if (sparesJob) await trackAgain(kube, pod);
     return outcome;

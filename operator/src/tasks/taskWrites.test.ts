@@ -423,3 +423,30 @@ test('a guest stays, tracked by its Job, if the order is withdrawn just before t
   expect(stored(pod).metadata.finalizers).toEqual(finalizers);
   expect(outcome.kind).toBe('withdrawn');
 });
+
+test.each([
+  { arrives: true, events: ['TaskPreempted'] },
+  { arrives: false, events: [] },
+])(
+  'an eviction without a reply has the events $events if its arrival is $arrives',
+  async ({ arrives, events }) => {
+    const pod = runs();
+    const kube: KillTools['kube'] = {
+      get: all.kube.get.bind(all.kube),
+      patch: (...call) => all.kube.patch(...call),
+      delete: (...call) => all.kube.delete(...call),
+      async evict(key, options) {
+        if (arrives) await all.kube.evict(key, options);
+        throw new KubeApiError('unknownOutcome', 'no reply');
+      },
+    };
+    const recorded: string[] = [];
+    const recorder: KillTools['recorder'] = {
+      event: (_about, _type, reason) => void recorded.push(reason),
+    };
+    const order = { ...ORDER, hasPassedDryRun: true };
+    const killing = killTask({ kube, world: all.world, recorder }, taskViewOf(pod), order);
+    await expect(killing).rejects.toThrow('no reply');
+    expect(recorded).toEqual(events);
+  },
+);

@@ -290,3 +290,24 @@ test.each(EVICTIONS)(
     for (const pod of victims.values()) expect(world.events(pod)).toMatch(event);
   },
 );
+
+test('a Pod whose eviction never arrives is not said to be preempted, even if a user deletes it later', async () => {
+  const world = await GuestWorld.start({ nodes: [3], config: { sharing } });
+  const old = await world.deploy('batch/old', 3);
+  const pods = old.running;
+  // The dry runs pass, and the loss is recorded before the eviction.
+  let lostRequests = 0;
+  world.network.faultOf = (what) => {
+    const isRecorded = world.podSets('batch').some(({ preempted }) => preempted?.length);
+    if (!what.startsWith('evict') || !isRecorded) return undefined;
+    lostRequests += 1;
+    return 'requestLost';
+  };
+  world.run(Deployment, 'web/shop', 1, { tier: 'production' });
+  await world.until(() => lostRequests > 0, 120);
+  await world.pass(10);
+  expect(old.running).toHaveLength(3);
+  for (const pod of pods) old.deletePod(pod);
+  await world.pass(10);
+  for (const pod of pods) expect(world.events(pod)).not.toMatch(/TaskPreempted/);
+});
