@@ -169,6 +169,7 @@ guests:
   # TFJob, XGBoostJob, JAXJob, PaddleJob.
   # The operator may then read these objects.
   gangsOf: []
+  # The webhook also refuses unknown fields in podTemplates, unless gate is none.
   webhook:
     # Port of the operator's Pods. It has the kubelet's number, which firewalls usually leave open for the API server.
     port: 10250

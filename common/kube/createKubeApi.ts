@@ -328,6 +328,7 @@ function writeCall(
   const path = withQuery(details.path, {
     ...details.query,
     dryRun: options.dryRun === true ? 'All' : undefined,
+    fieldValidation: options.strict === true ? 'Strict' : undefined,
     fieldManager,
     force: force === true ? true : undefined,
   });

@@ -137,6 +137,8 @@ export interface WriteOptions {
    */
   readonly stillWanted?: () => boolean;
   readonly dryRun?: boolean;
+  /** Fails with `badRequest` if the object has a field that the API server does not know. */
+  readonly strict?: boolean;
   /** Impersonates this user. The server checks the caller's permission to impersonate. */
   readonly impersonate?: { readonly user: string; readonly groups?: readonly string[] };
 }

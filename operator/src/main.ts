@@ -273,7 +273,8 @@ function listenersOf(
     const address = { host, port: flags.webhookPort, tlsDir: flags.webhookTlsDir };
     // The API server keeps its connections to a Pod that has left the Service. If one ends during a
     // call, the new Pod gets no gate.
-    const webhook = { app: createGateWebhook(parts.log, parts.kube), drainMs: 2_000 };
+    const cluster = { kube: parts.kube, namespace: flags.namespace };
+    const webhook = { app: createGateWebhook(parts.log, cluster), drainMs: 2_000 };
     first['--webhook-port'] = { ...webhook, ...address };
   }
   if (flags.metricsPort !== 0) first['--metrics-port'] = { ...probes, port: flags.metricsPort };

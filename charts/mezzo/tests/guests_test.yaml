@@ -66,3 +66,15 @@ tests:
             - {name: MEZZO_UNGATE_AFTER_SECONDS, value: '60'}
             - {name: MEZZO_UNGATE_RELEASE_NAMESPACE, value: mezzo-system}
             - {name: MEZZO_UNGATE_NAMESPACES, value: 'web,batch'}
+  - it: checks only podTemplates by a webhook beside the policy, if the certificate lasts
+    template: templates/guests/gate-webhook.yaml
+    capabilities: {apiVersions: [admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy]}
+    kubernetesProvider:
+      scheme:
+        v1/Namespace: {gvr: {version: v1, resource: namespaces}, namespaced: false}
+        v1/Secret: {gvr: {version: v1, resource: secrets}, namespaced: true}
+      objects:
+        - {apiVersion: v1, kind: Namespace, metadata: {name: kube-system}}
+    asserts:
+      - hasDocuments: {count: 3}
+      - {documentIndex: 2, isKind: {of: ValidatingWebhookConfiguration}}

@@ -10,6 +10,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { hasQueues, isSuspended, queueOf } from '../../../common/schema/queuedKinds.ts';
 import { asBorrower, withLentCpuAsLimit } from '../tasks/borrowerShape.ts';
 import { pathOf, refuseMethod, sendError, sendThrownError } from './errors.ts';
+import { refuseAddedFields, type TemplateJudge, TemplateRequest } from './templateFields.ts';
 
 /** The API server accepts objects of up to 3 MiB, and adds the request's details. */
 const MAX_REVIEW_BYTES = 4 * 1024 * 1024;
@@ -89,9 +90,11 @@ function queuePatch(request: z.infer<typeof Queued>, queue: string): readonly ob
   ];
 }
 
+type Verdict = { readonly patch: readonly object[] } | { readonly refusal: string | undefined };
+
 interface Route {
   readonly subject: string;
-  readonly review: z.ZodType<{ readonly uid: string; readonly patch: readonly object[] }>;
+  readonly review: z.ZodType<{ readonly uid: string } & Verdict>;
 }
 
 const borrowRoute = (shape: typeof asBorrower): Route => ({
@@ -135,14 +138,24 @@ const resumeRoute = (kube: Pick<KubeApi, 'get'>): Route => ({
   }),
 });
 
+const templateRoute = (judge: TemplateJudge): Route => ({
+  subject: 'an object with a podTemplate',
+  review: z.object({ request: TemplateRequest }).transform(async ({ request }) => ({
+    uid: request.uid,
+    refusal: await refuseAddedFields(judge, request),
+  })),
+});
+
 /**
- * The admission webhook for API servers without MutatingAdmissionPolicy. An answer depends only on
- * its request and its Namespace, so every replica serves it, and callers need no credentials.
+ * The admission webhook. It checks the fields of podTemplates, and changes objects for API servers
+ * without MutatingAdmissionPolicy. An answer depends only on its request and on the API server, so
+ * every replica serves it, and callers need no credentials.
  * Does not: check exemptions. The API server does, by the conditions in the chart.
  */
-export function createGateWebhook(log: Logger, kube?: Pick<KubeApi, 'get'>): RequestListener {
+export function createGateWebhook(log: Logger, cluster?: TemplateJudge): RequestListener {
   const routes = new Map(ROUTES);
-  if (kube) routes.set('/resume', resumeRoute(kube));
+  if (cluster)
+    routes.set('/resume', resumeRoute(cluster.kube)).set('/templates', templateRoute(cluster));
   return (request, response) => {
     answer(request, response, routes.get(pathOf(request))).catch((error: unknown) =>
       sendThrownError(log, error, request, response),
@@ -163,14 +176,21 @@ async function answer(
   const review = await route.review.safeParseAsync(json.value);
   if (!review.success)
     return sendError(response, 400, `The body is not the AdmissionReview of ${route.subject}`);
-  const { uid } = review.data;
-  const patch = Buffer.from(JSON.stringify(review.data.patch)).toString('base64');
   response.setHeader('Content-Type', 'application/json');
   response.end(
     JSON.stringify({
       apiVersion: 'admission.k8s.io/v1',
       kind: 'AdmissionReview',
-      response: { uid, allowed: true, patchType: 'JSONPatch', patch },
+      response: { uid: review.data.uid, ...responseTo(review.data) },
     }),
   );
+}
+
+function responseTo(verdict: Verdict): object {
+  if ('patch' in verdict) {
+    const patch = Buffer.from(JSON.stringify(verdict.patch)).toString('base64');
+    return { allowed: true, patchType: 'JSONPatch', patch };
+  }
+  const { refusal: message } = verdict;
+  return message === undefined ? { allowed: true } : { allowed: false, status: { message } };
 }

@@ -50,6 +50,7 @@ import {
 import { deadlineTests } from './jobDeadlines.ts';
 import { MESHED, PINNED, startPinning } from './pinningWebhook.ts';
 import { policiesMet } from './policiesMet.ts';
+import { templateFieldTests } from './templateFields.ts';
 
 const SYSTEM = 'mezzo-system';
 /** The system's namespaces are listed, so that RBAC does not hide what the policies decide. */
@@ -701,6 +702,12 @@ describe('the webhook', () => {
 
   test("with releaseAfterSeconds=never, it refuses no Pod once Mezzo's namespace is gone", () =>
     withoutMezzo(() => tryCreate({})));
+
+  describe('for the fields of podTemplates', () =>
+    templateFieldTests(async () => {
+      await install();
+      return { cluster, admin, operator: await clientAs('mezzo-operator') };
+    }));
 
   describe('while it is served', () => {
     let server: RunningServer;

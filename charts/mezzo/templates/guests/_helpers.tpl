@@ -13,6 +13,16 @@
 {{- end -}}
 {{- end -}}
 
+{{/*
+Not empty if the operator serves a webhook. Beside a gate policy it only checks the fields of podTemplates. That check is left out
+where each rendering would generate another certificate, as under Argo CD, which cannot look into the cluster.
+*/}}
+{{- define "mezzo.hasWebhook" -}}
+{{- $gate := include "mezzo.guests.gate" . -}}
+{{- $keepsCertificate := or .Values.guests.webhook.certManager .Values.guests.webhook.secretName (lookup "v1" "Namespace" "" "kube-system") -}}
+{{- if or (eq $gate "webhook") (and (eq $gate "policy") $keepsCertificate) -}}true{{- end -}}
+{{- end -}}
+
 {{/* Seconds after which Pods start without the operator. Empty for never. */}}
 {{- define "mezzo.guests.releaseAfter" -}}
 {{- $after := .Values.guests.releaseAfterSeconds -}}

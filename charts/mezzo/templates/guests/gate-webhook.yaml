@@ -1,4 +1,4 @@
-{{- if eq (include "mezzo.guests.gate" .) "webhook" }}
+{{- if include "mezzo.hasWebhook" . }}
 {{- $values := .Values.guests.webhook }}
 {{- $name := printf "%s-webhook" (include "mezzo.fullname" .) }}
 {{- $cluster := include "mezzo.clusterName" . }}
@@ -75,6 +75,7 @@ type: kubernetes.io/tls
 data:
   {{- pick $data "tls.crt" "tls.key" | toYaml | nindent 2 }}
 {{- end }}
+{{- if eq (include "mezzo.guests.gate" .) "webhook" }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
@@ -208,4 +209,40 @@ spec:
   policyName: {{ $cluster }}-gate-missed
   validationActions: [Warn, Audit]
 {{- end }}
+{{- end }}
+---
+# Only the API server knows the fields of its Pods, and a policy cannot ask it. While no operator answers, the job is stored, and its
+# condition FieldsDropped names the unknown fields.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata:
+  name: {{ $cluster }}-templates
+  labels:
+    {{- $labels | nindent 4 }}
+  annotations:
+    {{- toYaml $annotations | nindent 4 }}
+webhooks:
+  - name: templates.mezzo.dev
+    admissionReviewVersions: [v1]
+    sideEffects: None
+    timeoutSeconds: 5
+    failurePolicy: Ignore
+    clientConfig:
+      service: {namespace: {{ .Release.Namespace | quote }}, name: {{ $name }}, path: /templates}
+      {{- with $caBundle }}
+      caBundle: {{ . }}
+      {{- end }}
+    rules:
+      - apiGroups: [mezzo.dev]
+        apiVersions: ["*"]
+        operations: [CREATE, UPDATE]
+        resources: [servicejobs, adhocjobs, cronjobs, frameworks]
+    matchConditions:
+      # The operator's runs of CronJobs never wait for the webhook.
+      - name: not-the-operator
+        expression: request.userInfo.username != 'system:serviceaccount:{{ .Release.Namespace }}:{{ include "mezzo.operator.serviceAccount" . }}'
+      - name: changes-a-template
+        expression: >-
+          [[dyn(object), dyn(oldObject)].map(o, o == null ? [optional.none(), optional.none(), optional.none()] :
+          [o.?spec.?podTemplate, o.?spec.?jobTemplate.?spec.?podTemplate, o.?spec.?templates])].all(both, both[0] != both[1])
 {{- end }}

@@ -38,8 +38,8 @@ spec:
         {{- else }}
         - namespaceSelector: {}
         {{- end }}
-    {{- if eq (include "mezzo.guests.gate" .) "webhook" }}
-    # No selector can name the API server. The webhook reads and stores nothing.
+    {{- if include "mezzo.hasWebhook" . }}
+    # No selector can name the API server. The webhook stores nothing.
     - ports: [{port: webhook}]
     {{- end }}
   egress:
