@@ -146,11 +146,33 @@ test('keeps revive, suppress and updateFramework over a reconnection', async () 
   expect(await reconnect()).toMatch(/"failover_timeout":77.*"suppressed_roles":\["\*"\]/);
 });
 
-test('a program without suppressedRoles gets offers after each subscription', async () => {
-  const { client, reconnect } = await start();
+test('gets no offer after suppress and a reconnection or a change of leader, until revive', async () => {
+  const { mezzo, client, offers, reconnect } = await start();
   await client.suppress();
-  expect(await reconnect()).not.toContain('suppressed_roles');
+  expect(await reconnect()).toContain('"suppressed_roles":["*"]');
+  await mezzo.killLeader();
+  await reconnect();
+  await sleep(100);
+  expect(offers).toEqual([]);
+  await client.revive();
+  await until('an offer', () => offers.length > 0);
 });
+
+test.each([
+  ['suppress', []],
+  ['revive', ['*']],
+] as const)(
+  'sends a %s that came while SUBSCRIBE was on its way',
+  async (call, suppressedRoles) => {
+    const { mezzo, client, reconnect } = await start({ suppressedRoles });
+    mezzo.fateOf = (sent) => {
+      if (sent.includes('"SUBSCRIBE"')) client[call]().catch(() => undefined);
+      return 'delivered';
+    };
+    await reconnect();
+    expect(mezzo.callsOf(call.toUpperCase())).toEqual([expect.stringContaining('"roles":["*"]')]);
+  },
+);
 
 test('reports the task of a failed ACCEPT as lost, and that call cannot start it later', async () => {
   const { mezzo, client, offers, states } = await start();

@@ -36,10 +36,7 @@ export interface SchedulerClientOptions {
   readonly idStore?: FrameworkIdStore;
   /** Tasks that the framework expects to run; reconciled after each subscription. */
   readonly knownTasks?: () => Iterable<TaskRef>;
-  /**
-   * Roles that start suppressed. With this option, even if empty, `suppress` and `revive` last over
-   * reconnections. Without it, each subscription starts with offers for all roles.
-   */
+  /** Roles that start suppressed. */
   readonly suppressedRoles?: readonly string[];
   /** True if every subscription starts with `suppressedRoles`, for a program that reconciles first. */
   readonly resubscribesSuppressed?: boolean;
@@ -234,7 +231,7 @@ export class SchedulerClient {
     await this.#call('REVIVE', { roles });
   }
 
-  /** Stops offers until `revive` is called. Applies to all roles if `roles` is empty. */
+  /** Stops offers until `revive`, also over reconnections. Applies to all roles if `roles` is empty. */
   async suppress(roles: readonly string[] = []): Promise<void> {
     this.#subscription.suppress(roles);
     await this.#call('SUPPRESS', { roles });
@@ -399,6 +396,7 @@ export class SchedulerClient {
     this.#formerStream = streamId;
     await this.#ids.save(frameworkId);
     this.#session = { streamId, frameworkId, broken };
+    for (const [type, roles] of this.#subscription.missedCalls()) await this.#call(type, { roles });
     await this.#events.onSubscribed(frameworkId);
     const tasks = [...(this.#options.knownTasks?.() ?? [])];
     if (tasks.length === 0) return;

@@ -14,8 +14,9 @@ function checkCapabilities({ capabilities }: FrameworkInfo): void {
 /** The framework's current settings, which each SUBSCRIBE sends again. */
 export class Subscription {
   #framework: FrameworkInfo;
-  /** Undefined for a program that expects offers after each subscription. */
-  #suppressed: readonly string[] | undefined;
+  #suppressed: readonly string[];
+  /** The value of `#suppressed` at the last SUBSCRIBE. */
+  #suppressedBefore: readonly string[] = [];
   readonly #alwaysSuppressed: readonly string[] | undefined;
   #constraints: OfferConstraints | undefined;
 
@@ -27,7 +28,7 @@ export class Subscription {
   }) {
     checkCapabilities(first.framework);
     this.#framework = first.framework;
-    this.#suppressed = first.suppressedRoles;
+    this.#suppressed = first.suppressedRoles ?? [];
     this.#alwaysSuppressed = first.resubscribesSuppressed ? first.suppressedRoles : undefined;
     this.#constraints = first.offerConstraints;
   }
@@ -37,15 +38,15 @@ export class Subscription {
   }
 
   suppress(roles: readonly string[]): void {
-    const own = this.#framework.roles ?? [this.#framework.role ?? '*'];
-    const named = new Set([...(this.#suppressed ?? []), ...roles]);
-    this.#suppressed &&= own.filter((role) => roles.length === 0 || named.has(role));
+    // A SUBSCRIBE that suppresses a foreign role would be refused.
+    const { capabilities = [], roles: several = [], role: single = '*' } = this.#framework;
+    const own = capabilities.some(({ type }) => type === 'MULTI_ROLE') ? several : [single];
+    const named = new Set([...this.#suppressed, ...roles]);
+    this.#suppressed = own.filter((role) => roles.length === 0 || named.has(role));
   }
 
   revive(roles: readonly string[]): void {
-    this.#suppressed &&= this.#suppressed.filter(
-      (role) => roles.length > 0 && !roles.includes(role),
-    );
+    this.#suppressed = this.#suppressed.filter((role) => roles.length > 0 && !roles.includes(role));
   }
 
   update(
@@ -54,18 +55,29 @@ export class Subscription {
     constraints: OfferConstraints | undefined,
   ): void {
     this.#framework = framework;
-    this.#suppressed &&= suppressed;
+    this.#suppressed = suppressed;
     this.#constraints = constraints;
   }
 
+  /** Returns the calls that came too late for the last SUBSCRIBE, each with its roles. */
+  missedCalls(): readonly (readonly [type: string, roles: readonly string[]])[] {
+    const [before, now] = [this.#suppressedBefore, this.#suppressed];
+    const calls = [
+      ['SUPPRESS', now.filter((role) => !before.includes(role))],
+      ['REVIVE', before.filter((role) => !now.includes(role))],
+    ] as const;
+    return calls.filter(([, roles]) => roles.length > 0);
+  }
+
   call(frameworkId: string | undefined): object {
+    this.#suppressedBefore = this.#suppressed;
     const id = frameworkId === undefined ? undefined : { value: frameworkId };
     return {
       type: 'SUBSCRIBE',
       ...(id && { framework_id: id }),
       subscribe: {
         framework_info: { ...this.#framework, ...(id && { id }) },
-        ...(this.#suppressed && { suppressed_roles: this.#alwaysSuppressed ?? this.#suppressed }),
+        suppressed_roles: this.#alwaysSuppressed ?? this.#suppressed,
         ...(this.#constraints && { offer_constraints: this.#constraints }),
       },
     };
