@@ -4,6 +4,7 @@ import {
   type FrameworkId,
   JOBS_FRAMEWORK,
 } from '../../../common/model/ids.ts';
+import type { Resources } from '../../../common/model/resources.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import type { InverseAnswerRow } from '../allocator/inverseOfferBook.ts';
 import type { ShareTree } from '../allocator/shareTree.ts';
@@ -102,6 +103,10 @@ export class AllocationState {
 
   offersOf(framework: FrameworkId): Iterable<Offer> {
     return this.#parts.outstanding.of(framework).values();
+  }
+
+  offeredBeside(offer: Offer): Resources {
+    return this.#parts.outstanding.offeredBeside(offer);
   }
 
   /** Returns the allocator's view of a framework; undefined if it is not connected. */

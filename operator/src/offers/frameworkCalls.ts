@@ -20,8 +20,8 @@ import {
 } from './types.ts';
 
 /**
- * An offer counts in the role's share until it is answered, so useless offers would cost a slow
- * framework its turns. Their filter lasts this many times as long as the answer took.
+ * Room that comes free beside an unanswered offer is offered as a second piece, which few frameworks
+ * combine. So the filter of a useless offer lasts this many times as long as the answer took.
  */
 const SCRAP_FACTOR = 10;
 /** The same for a piece of an agent, which waits for the answer to the framework's other offer there. */
@@ -223,11 +223,9 @@ export class FrameworkCalls {
     const isPlain = isEmpty(offer.reserved) && isEmpty(refusedRevocable);
     const { framework, role, agent } = offer;
     const use = demand?.demands.get(framework)?.offers;
-    const isScrap = scrapMs > refuseMs && isPlain && use?.isScrap(role, refused);
+    const isScrap = scrapMs > refuseMs && isPlain && use?.isScrap(offer, refused);
     // Two pieces of one agent would be declined in turns, and never come back as one offer.
-    const isPiece = [...this.#parts.outstanding.onAgent(agent)].some(
-      (other) => other.framework === framework && other.role === role,
-    );
+    const isPiece = !isEmpty(this.#parts.outstanding.offeredBeside(offer));
     const minMs = isScrap ? scrapMs : isPiece ? PIECE_FACTOR * answerMs : 0;
     const untilMs = clock.nowMs() + Math.min(Math.max(refuseMs, minMs), MAX_REFUSE_SECONDS * 1000);
     this.#parts.updater.refuse({ framework, role, agent, refused, refusedRevocable, untilMs });

@@ -1,4 +1,5 @@
 import type { AgentId, FrameworkId, OfferId } from '../../../common/model/ids.ts';
+import { type Resources, resourcesOf } from '../../../common/model/resources.ts';
 import {
   emptyOfferBook,
   type OfferBook,
@@ -9,6 +10,7 @@ import {
   refusedOffers,
   stepOfferBook,
 } from '../allocator/offerBook.ts';
+import type { OfferedRoom } from '../allocator/types.ts';
 import type { SchedulingOptions } from './schedulingOptions.ts';
 
 interface OutstandingOffersOptions extends Pick<SchedulingOptions, 'clock' | 'epoch' | 'metrics'> {
@@ -41,6 +43,20 @@ export class OutstandingOffers {
 
   onAgent(agent: AgentId): Iterable<OutstandingOffer> {
     return this.#book?.byAgent.get(agent)?.values() ?? [];
+  }
+
+  /** Sums the other offers that a framework can combine with this one. */
+  offeredBeside({
+    id,
+    framework,
+    role,
+    agent,
+  }: OfferedRoom & { readonly id?: OfferId }): Resources {
+    return resourcesOf(
+      [...this.onAgent(agent)].filter(
+        (other) => other.id !== id && other.framework === framework && other.role === role,
+      ),
+    );
   }
 
   of(framework: FrameworkId): ReadonlyMap<OfferId, OutstandingOffer> {

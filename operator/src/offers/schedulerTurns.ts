@@ -1,5 +1,5 @@
 import { type AgentId, JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
-import { equal, NO_RESOURCES, subtract, sumOf } from '../../../common/model/resources.ts';
+import { add, equal, subtract } from '../../../common/model/resources.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type {
   Allocation,
@@ -85,17 +85,13 @@ export class SchedulerTurns {
    */
   #scrap(): Scrap {
     const { options, outstanding } = this.#parts;
-    const includes = ({ framework, role, agent, resources }: OfferedRoom): boolean => {
-      const use = options.demand?.demands.get(framework)?.offers;
-      if (!use?.isScrapByRequest(role, resources)) return false;
-      const pieces = [...outstanding.onAgent(agent)]
-        .filter((offer) => offer.framework === framework && offer.role === role)
-        .map((offer) => offer.resources);
-      return use.isScrapByRequest(role, sumOf([resources, ...pieces]));
+    const includes = (room: OfferedRoom): boolean => {
+      const use = options.demand?.demands.get(room.framework)?.offers;
+      return use?.isScrap(room, add(room.resources, outstanding.offeredBeside(room))) === true;
     };
     const unanswered = outstanding
       .all()
-      .filter((offer) => includes({ ...offer, resources: NO_RESOURCES }))
+      .filter((offer) => includes(offer))
       .map((offer) => ({ ...offer, resources: subtract(offer.resources, offer.fromHold) }));
     return { unanswered, includes };
   }

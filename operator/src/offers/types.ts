@@ -133,9 +133,7 @@ export interface DemandListener {
 /** What the allocation cycle asks of one framework's demand, and tells it. */
 export interface OfferCuts {
   /** True if the framework waits for tasks in the role, and `room` is too small for each. */
-  isScrap(role: RolePath, room: Resources): boolean;
-  /** Like `isScrap`, but only if a REQUEST lists those tasks. Any other size is a guess. */
-  isScrapByRequest(role: RolePath, room: Resources): boolean;
+  isScrap(where: Pick<Offer, 'role' | 'agent'>, room: Resources): boolean;
   /** Returns the size of the tasks that the offer would become, if the framework is likely to use it. */
   taskSizeFor(offer: Offer): Resources | undefined;
   /** Returns the size of one task on the offer. Without one, the agent is not divided. */

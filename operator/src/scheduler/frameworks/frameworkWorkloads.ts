@@ -217,6 +217,8 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
 
   onSubscribe(id: FrameworkId): void {
     this.#demands.get(id)?.noteSubscription();
+    // Its first offers come before the next pass, and are judged by its demand too.
+    this.#open(id);
     const untilMs = this.#awaitedUntilMs.get(id);
     if (untilMs !== undefined)
       this.#awaitedUntilMs.set(id, Math.min(untilMs, this.#options.clock.nowMs() + SUPPRESS_MS));

@@ -1,6 +1,7 @@
 import type { RolePath } from '../../../../common/model/ids.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import {
+  add,
   amountOf,
   fits,
   isEmpty,
@@ -70,21 +71,30 @@ export class OfferUse implements OfferCuts {
   /**
    * Returns the size of the tasks that an offer would become. Returns undefined if the framework is
    * unlikely to use it: no waiting task fits, or it has recently left such room unused.
+   *
+   * A framework can combine its offers of one agent, so they are judged together: a CPU that comes free
+   * may need the memory of an unanswered offer. Once it has left such a piece unused, the piece is judged
+   * alone. Otherwise a framework that declines two pieces in turns would keep both for ever.
    */
   taskSizeFor(offer: Offer): Resources | undefined {
     const [{ member }, { role }] = [this.#owner.subscriber(), offer];
     const history = this.#owner.historyOf(role);
     if (member === undefined || this.#overdue.has(offer)) return undefined;
-    if (this.#owner.hasRequested())
-      return this.#linesFor(offer).find(({ need }) => !history.isPassedOver(need))?.group.resources;
+    const pool = this.poolOf(offer);
+    const resources = history.hasLeftUnused(pool, offer.resources)
+      ? offer.resources
+      : add(offer.resources, this.#sources.allocation().offeredBeside(offer));
+    if (this.#owner.hasRequested()) {
+      const lines = this.#linesFor({ ...offer, resources });
+      return lines.find(({ need }) => !history.isPassedOver(need))?.group.resources;
+    }
     // No task is assumed in a role that the framework has suppressed since the offer.
     if (member.suppressedRoles?.includes(role)) return undefined;
-    const pool = this.poolOf(offer);
     const unused = history.unusedIn(pool);
     return (history.neededWhole.has(pool) ? [offer.resources] : this.#assumedSizes(offer)).find(
       (task) =>
-        copiesIn(offer.resources, task) >
-        Math.max(0, ...unused.map(({ resources }) => copiesIn(resources, task))),
+        copiesIn(resources, task) >
+        Math.max(0, ...unused.map((room) => copiesIn(room.resources, task))),
     );
   }
 
@@ -119,16 +129,12 @@ export class OfferUse implements OfferCuts {
     this.#noteUnused(offer, answer);
   }
 
-  isScrap(role: RolePath, room: Resources): boolean {
-    const { subscriber, lines, hasRequested, historyOf } = this.#owner;
+  isScrap(where: Pick<Offer, 'role' | 'agent'>, room: Resources): boolean {
+    const { lines, hasRequested } = this.#owner;
     const sizes = hasRequested()
-      ? lines().flatMap(({ need }) => (need.role === role ? [need.resources] : []))
-      : [statedSizeOf(subscriber().object) ?? historyOf(role).lastTask ?? SMALLEST_TASK];
+      ? lines().flatMap(({ need }) => (need.role === where.role ? [need.resources] : []))
+      : this.#smallestSizes(where, room);
     return sizes.length > 0 && sizes.every((size) => !fits(size, room));
-  }
-
-  isScrapByRequest(role: RolePath, room: Resources): boolean {
-    return this.#owner.hasRequested() && this.isScrap(role, room);
   }
 
   /** Counts the offers that the framework has not answered in time as unused. */
@@ -174,6 +180,19 @@ export class OfferUse implements OfferCuts {
     if (minimum !== undefined) return [{ ...SMALLEST_TASK, ...minimum }];
     const totals = this.#sources.allocation().lastTotals();
     return smallestTasksIn(totalsIn(totals, this.poolOf(where)).total);
+  }
+
+  /**
+   * Returns the sizes of which one must fit, if a framework without a REQUEST is to use the room. Small
+   * executors may follow a large driver, so the last task rules out only room that it has left unused.
+   */
+  #smallestSizes(where: Pick<Offer, 'role' | 'agent'>, room: Resources): readonly Resources[] {
+    const history = this.#owner.historyOf(where.role);
+    const [stated, last] = [statedSizeOf(this.#owner.subscriber().object), history.lastTask];
+    if (stated !== undefined) return [stated];
+    if (history.hasBorrowed) return [];
+    if (last === undefined) return [SMALLEST_TASK];
+    return history.hasLeftUnused(this.poolOf(where), room) ? [last] : [last, SMALLEST_TASK];
   }
 
   #minimumIn(role: RolePath): Resources | undefined {

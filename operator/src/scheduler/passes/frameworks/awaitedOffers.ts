@@ -113,7 +113,9 @@ const offersBy = memoizePair(({ allocation, demands }: PlanTools, forecast: Fore
     ),
     expected: offers.flatMap((offer): ExpectedUse[] => {
       const size = demands.get(offer.framework)?.offers.taskSizeFor(offer);
-      return size ? [{ offer, size, total: times(size, copiesIn(offer.resources, size)) }] : [];
+      if (size === undefined) return [];
+      // An offer may hold a task only together with another one of its agent.
+      return [{ offer, size, total: times(size, Math.max(1, copiesIn(offer.resources, size))) }];
     }),
   }));
   return { all, pools };
