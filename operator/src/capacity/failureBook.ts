@@ -30,7 +30,6 @@ const FAILURES: ReadonlySet<EndCause | undefined> = new Set<EndCause>([
 interface Failure extends Omit<RetriedFailure, 'isAvoided'> {
   readonly podUid: string | undefined;
   readonly ownerUid: string | undefined;
-  readonly atMs: number;
   /** False if the task ran when another one failed, and followed it closely. */
   readonly isFirst: boolean;
   readonly isRetried: boolean;

@@ -81,6 +81,7 @@ export interface RetriedFailure {
   /** The replacement of a guest takes this number too, unless room is held for it by another. */
   readonly instance: number;
   readonly agent: AgentId;
+  readonly atMs: number;
   /** When the failure is forgotten. */
   readonly untilMs: number;
   /** True if the agent seems to be at fault, so that the workload's retries wait for another. */

@@ -20,7 +20,7 @@ const EVICTION_MS = 10_000;
 
 type PatchApi = Pick<KubeApi, 'patch'>;
 
-const isTracked = ({ metadata }: Pod): boolean =>
+export const isTracked = ({ metadata }: Pod): boolean =>
   metadata.finalizers?.includes(JOB_TRACKING) === true;
 
 /**

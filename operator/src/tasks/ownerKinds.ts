@@ -39,6 +39,8 @@ export interface OwnerObject extends KubeObject {
     readonly updatedReplicas?: number;
     readonly availableReplicas?: number;
     readonly succeeded?: number;
+    readonly failed?: number;
+    readonly uncountedTerminatedPods?: { readonly failed?: readonly string[] };
     readonly failedIndexes?: string;
     readonly startTime?: string;
     readonly conditions?: readonly { readonly type: string; readonly status: string }[];

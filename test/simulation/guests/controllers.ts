@@ -252,6 +252,8 @@ export class BatchJob extends PodOwner {
   podFailurePolicy: object | undefined;
   /** The defaults of Kubernetes are 6, and 10 s that double with each failure. */
   backoffLimit = Number.POSITIVE_INFINITY;
+  /** It is only published, and the annotation with the failures of an index is up to the template. */
+  backoffLimitPerIndex: number | undefined;
   backOffMs = 0;
   failures = 0;
   protected override readonly finalizers = [JOB_TRACKING];
@@ -281,12 +283,14 @@ export class BatchJob extends PodOwner {
         parallelism: replicas,
         completions,
         podFailurePolicy: this.podFailurePolicy,
-        ...(this.backoffLimit === 0 && { backoffLimit: 0 }),
+        backoffLimit: Math.min(this.backoffLimit, 2 ** 31 - 1),
+        backoffLimitPerIndex: this.backoffLimitPerIndex,
         ...(this.created === 0 && { activeDeadlineSeconds }),
       },
       status: {
         ...(this.created === 0 && { startTime: timestamp(api.clock.nowMs()) }),
         succeeded: this.succeeded,
+        failed: this.failures,
         conditions,
       },
     });

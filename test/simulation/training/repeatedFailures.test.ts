@@ -40,6 +40,17 @@ describe.each(['AdhocJob', 'Job'])('batch work of the kind %s', (kind) => {
     expect([cluster.tries('build'), result()]).toEqual([2, 'Succeeded']);
   });
 
+  test('survives in a queue of 24 while only a broken node has room for six minutes', async () => {
+    const cluster = await start(2);
+    await trial.play([FILLER, breaks('failsPrograms')]);
+    const results = Array.from({ length: 24 }, (_item, at) => submit(cluster, `j${at}-x`));
+    await trial.play([], 360);
+    await trial.play([{ kind: 'delete', of: 'service', name: 'filler' }]);
+    await trial.until(() => results.every((result) => result()));
+    expect(results.map((result) => result())).toEqual(results.map(() => 'Succeeded'));
+    expect(cluster.tries('j')).toBe(2 * 24);
+  });
+
   test.each<[NodeDefect, number]>([
     ['failsPrograms', 1],
     ['failsGpuPrograms', 2],
@@ -68,6 +79,21 @@ describe('a Job with several Pods', () => {
     owner.completions = 12;
     await trial.until(() => owner.succeeded === 12 || owner.hasFailed);
     expect([owner.succeeded, owner.failures]).toEqual([12, 3]);
+  });
+
+  test.each([
+    ['sequential', 1],
+    ['parallel', 4],
+  ])('completes 100 Pods beside a broken node if it is %s', async (_kind, parallelism) => {
+    const { batch } = await start(2);
+    await trial.play([FILLER, breaks('failsPrograms')]);
+    const owner = batch('many', { gpus: 4, runSeconds: 10 }, 6, parallelism);
+    Object.assign(owner, { completions: 100, backOffMs: 10_000 });
+    // For twenty minutes only the broken node has room, so the Job spends all retries but the last.
+    await trial.play([], 1200);
+    await trial.play([{ kind: 'delete', of: 'service', name: 'filler' }], 600);
+    await trial.until(() => owner.succeeded === 100);
+    expect([owner.succeeded, owner.failures]).toEqual([100, 6]);
   });
 
   test('stops avoiding the node once its retries have succeeded, and a later Pod has succeeded there', async () => {

@@ -8,7 +8,9 @@ import { isPlaceholder } from '../../../operator/src/scheduler/placeholders/rule
 import { showsPassedRoom } from '../../../operator/src/scheduler/queue/retryWaits.ts';
 import type { ConfigChanges } from '../../support/testOperator.ts';
 import { job, PRODUCTION, quota, reclaiming, Trial } from '../../support/trial.ts';
-import { onHost } from '../guests/guestPlan.ts';
+import type { BatchJob } from '../guests/controllers.ts';
+import { eventsAbout, isGated } from '../guests/guestFacts.ts';
+import { type GuestPlan, guestTemplate, onHost } from '../guests/guestPlan.ts';
 import { NAMESPACE } from '../jobs.ts';
 import type { Change, JobPlan } from '../untidy/changes.ts';
 
@@ -46,6 +48,8 @@ const build = (plan: Partial<JobPlan> = {}, name = 'build'): Change =>
   job(name, 1, { role: 'a', gpus: 8, runSeconds: 1800, spec: { maxRetries: 2 }, ...plan });
 const statusOf = (name = 'build') =>
   (trial.api.get(ADHOC_JOBS, { namespace: NAMESPACE, name }) as AdhocJobObject).status;
+const FAILED_ONCE = { annotations: { 'batch.kubernetes.io/job-index-failure-count': '1' } };
+const ONE_RETRY = { spec: { maxRetries: 1 } };
 const FREE_A_NODE: Change = { kind: 'delete', of: 'service', name: 'filler0' };
 
 describe('a retry on a full cluster', () => {
@@ -58,16 +62,19 @@ describe('a retry on a full cluster', () => {
       collisionPolicy: 'CancelNew',
       jobTemplate: { spec: { role: 'a', maxRetries: 2, template } },
     };
-    await trial.play([build({ gpus: 1 }), { kind: 'create', of: 'cron', name: 'cron', spec }], 180);
+    await trial.play([build({ gpus: 1 }), { kind: 'create', of: 'cron', name: 'cron', spec }], 170);
     expect(['build', 'cron', 'guest'].map(tries)).toEqual([1, 1, 1]);
     await trial.play([FREE_A_NODE]);
     for (const app of ['build', 'cron', 'guest']) expect(nodesOf(app)).toEqual([BROKEN, 'node-2']);
     expect(guest.running).toHaveLength(1);
   });
 
-  test('says why it waits, and returns to the node when the hour ends', async () => {
+  test.each([
+    ['a retry', 3, {}],
+    ['the last try', 60, ONE_RETRY],
+  ])('says why %s waits, and returns to the node after %i minutes', async (_try, minutes, plan) => {
     const { tries } = await start(2, 1);
-    await trial.play([build()], 60);
+    await trial.play([build(plan)], 60);
     await trial.play([REPAIR]);
     const { summary = '', heldBack } = statusOf()?.pending ?? {};
     const until = /until (\S+) at the latest/.exec(summary)?.[1] ?? '';
@@ -77,11 +84,57 @@ describe('a retry on a full cluster', () => {
     expect(heldBack).toContainEqual({ check: 'TaskFailed', agents: 1 });
     expect(showsPassedRoom({ object: { status: statusOf() } })).toBe(true);
     const leftSeconds = (Date.parse(until) - trial.clock.nowMs()) / 1000;
-    expect(Math.round((leftSeconds + 70) / 60)).toBe(60);
+    expect(Math.round((leftSeconds + 70) / 60)).toBe(minutes);
     await trial.play([], leftSeconds - 1);
     expect(tries('build')).toBe(1);
     await trial.play([], 3);
     expect(tries('build')).toBe(2);
+  });
+
+  test.each<[string, number, Partial<BatchJob>, GuestPlan]>([
+    ['a Job with retries to spare', 3, { backoffLimit: 2 }, {}],
+    ['the last try of a Job', 60, { backoffLimit: 1 }, {}],
+    ['an index with retries to spare', 3, { backoffLimitPerIndex: 2 }, FAILED_ONCE],
+    ['the last try of an index', 60, { backoffLimitPerIndex: 1 }, FAILED_ONCE],
+  ])('tells the Pod of %s that it waits %i minutes', async (_whose, minutes, fields, plan) => {
+    const { batch, tries } = await start(2, 1);
+    const guest = Object.assign(batch('guest', plan, Infinity), { backOffMs: 10_000 }, fields);
+    await trial.play([], 60);
+    await trial.play([REPAIR]);
+    const events = JSON.stringify(eventsAbout(trial.api, guest.pods.find(isGated)));
+    const untilMs = Date.parse(/until (\S+) at the latest/.exec(events)?.[1] ?? '');
+    const leftSeconds = (untilMs - trial.clock.nowMs()) / 1000;
+    expect(Math.round((leftSeconds + 60) / 60)).toBe(minutes);
+    await trial.play([], Math.min(leftSeconds - 1, 200));
+    expect(tries('guest')).toBe(1);
+    await trial.play([], 3);
+    expect(tries('guest')).toBe(minutes === 3 ? 2 : 1);
+  });
+
+  test('keeps the last try of an index off the node, whichever number its Pod takes', async () => {
+    const { batch, tries } = await start(2, 1);
+    const guest = Object.assign(batch('guest', {}, Infinity), { backoffLimitPerIndex: 1 });
+    await trial.play([], 30);
+    // The waiting Pod has the number of the failed one.
+    guest.template = guestTemplate('guest', { role: 'a', gpus: 1, ...FAILED_ONCE });
+    guest.scale(2);
+    await trial.play([], 30);
+    expect([guest.pods.filter(isGated).length, tries('guest')]).toEqual([2, 1]);
+  });
+
+  test('spends its spare retries on a broken node, but not the last one', async () => {
+    const { batch, tries } = await start(2, 1);
+    batch('guest', {}, 3);
+    await trial.play([build({ gpus: 1, spec: { maxRetries: 3 } })], 900);
+    expect(['build', 'guest'].map(tries)).toEqual([3, 3]);
+  });
+
+  test('counts the running Pods of a parallel Job as tries', async () => {
+    const { batch, tries } = await start(3, 1);
+    await trial.play([FREE_A_NODE]);
+    const guest = batch('guest', { gpus: 8 }, 3, 2);
+    await trial.play([], 900);
+    expect([tries('guest'), guest.running.map(nodeOf)]).toEqual([2, ['node-2']]);
   });
 
   test('avoids two broken nodes', async () => {
@@ -97,7 +150,7 @@ describe('a retry on a full cluster', () => {
     const until = () => /until (.{16})/.exec(statusOf()?.pending?.summary ?? '')?.[1];
     const before = until();
     trial.killOperator();
-    await trial.play([], 120);
+    await trial.play([], 100);
     expect([tries('build'), trial.victims.size, until()]).toEqual([1, 0, before ?? 'a time']);
   });
 
@@ -170,7 +223,7 @@ describe('the wait of a retry', () => {
     ['reclaims', {}],
   ])('%s nothing, also after a later job has taken the node', async (_verb, rank) => {
     await start(3, 1);
-    await trial.play([build(rank)], 60);
+    await trial.play([build({ ...rank, ...ONE_RETRY })], 60);
     await trial.play([REPAIR, job('later', 1, { role: 'b', gpus: 8 })]);
     expect(trial.running('later')).toBe(1);
     await trial.play([], 400);
@@ -179,7 +232,7 @@ describe('the wait of a retry', () => {
 
   test('preempts nothing under a new leader, which finds the node full', async () => {
     await start(2, 1, {});
-    await trial.play([build(PRODUCTION)], 60);
+    await trial.play([build({ ...PRODUCTION, ...ONE_RETRY })], 60);
     await trial.play([REPAIR, job('later', 1, { role: 'b', gpus: 8 })]);
     trial.killOperator();
     await trial.play([], 120);
@@ -190,7 +243,10 @@ describe('the wait of a retry', () => {
     const { nodesOf } = await start(2, 2, {});
     const filler = (name: string, node: string, rank = {}) =>
       job(name, 1, { role: 'b', gpus: 8, ...rank, ...onHost(node) });
-    await trial.play([filler('first', 'node-2', PRODUCTION), build(PRODUCTION)], 1);
+    await trial.play(
+      [filler('first', 'node-2', PRODUCTION), build({ ...PRODUCTION, ...ONE_RETRY })],
+      1,
+    );
     await trial.play([filler('later', BROKEN, PRODUCTION)], 3);
     await trial.play([REPAIR], 60);
     trial.killOperator();
@@ -252,7 +308,7 @@ describe('a Job with two retries that fails on every node', () => {
 
   test.each([
     ['an idle cluster', 0, 3],
-    ['a cluster whose other nodes never have capacity', 60, 1],
+    ['a cluster whose other nodes never have capacity', 63, 1],
   ])('ends on %s after %i minutes', async (_where, minutes, free) => {
     const { batch } = await start(3, free);
     await trial.play([REPAIR]);

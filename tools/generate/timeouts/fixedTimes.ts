@@ -54,6 +54,7 @@ import * as reviewMoves from '../../../operator/src/scheduler/passes/moves/revie
 import * as askingOrder from '../../../operator/src/scheduler/placeholders/askingOrder.ts';
 import * as decidePoolAsks from '../../../operator/src/scheduler/placeholders/decidePoolAsks.ts';
 import * as nextInLine from '../../../operator/src/scheduler/queue/nextInLine.ts';
+import * as retryWaits from '../../../operator/src/scheduler/queue/retryWaits.ts';
 import * as decidePause from '../../../operator/src/scheduler/records/decidePause.ts';
 import * as decideStep from '../../../operator/src/scheduler/records/decideStep.ts';
 import * as revoker from '../../../operator/src/scheduler/revocation/revoker.ts';
@@ -288,6 +289,10 @@ export const FIXED_TIMES: readonly TimeSection[] = [
         'If Kubernetes still reports such a node as ready after this time, Mezzo uses the node as usual.',
       ],
       [failureBook.MEMORY_MS, 'How long Mezzo remembers that a workload has failed on a node.'],
+      [
+        retryWaits.SPARE_WAIT_MS,
+        "How long a retry waits for another node, unless it is its job's last try.",
+      ],
       [
         refusals.FRESH_MS,
         'How long a workload avoids a node whose kubelet has rejected one of its Pods.',

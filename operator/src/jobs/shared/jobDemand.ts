@@ -51,6 +51,7 @@ export function demandOf<T extends JobObject>(
     task: slot.task,
     notBeforeMs: slot.notBeforeMs,
     templateHash,
+    isLastTry: slot.failures > 0 && 'maxRetries' in spec && slot.failures === spec.maxRetries,
     probation: slot.probation,
     podInput: () => ({
       task: slot.task,

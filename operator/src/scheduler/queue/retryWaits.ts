@@ -2,13 +2,14 @@
  * Keeps a retry of batch work off the agents that `FailureBook` blames for its failures. A low rank for
  * those agents is not enough: on a full cluster a broken one alone has room, and uses up every retry.
  *
- * The retry waits only if another agent could hold it, and only while its failure is remembered.
+ * The retry waits only if another agent could hold it. The blame may be wrong, so a retry that the job
+ * can spare waits for `SPARE_WAIT_MS`. Only its last try waits for as long as its failure is remembered.
  * The wait must cost no other task its room. So a retry that has passed over free room takes nothing
  * but free room from then on, even if another job has filled the agent since.
  *
  * Example: a production task fails twice on A at 10:00, and preemptible tasks fill B. If A has room
- * when the back-off ends, the retry waits for B, and may use A again at 11:00. If A is full by then, the
- * retry would have preempted anyway, and does so on B.
+ * when the back-off ends, the retry waits for B. It may use A again at 10:03, or at 11:00 if it is the
+ * last try. If A is full when the back-off ends, the retry would have preempted anyway, and does so on B.
  */
 
 import { equalJson } from '../../../../common/model/hash.ts';
@@ -24,8 +25,11 @@ import type { Hold } from '../../capacity/hold.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { contextAlone, fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
+import type { RetriedFailure } from '../../runtime/world.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
 import type { Demand } from '../workload.ts';
+
+export const SPARE_WAIT_MS = 180_000;
 
 export interface RetryWait {
   readonly avoided: readonly AgentId[];
@@ -104,8 +108,7 @@ export class RetryWaits {
     const hadPassed = (pod: string): boolean =>
       former?.size ? former.get(pod)?.state === 'passedRoom' : showsPassedRoom(workloads.get(key));
     const failures = (pending[0] && world.retriedOf?.(pending[0].task.group.jobUid)) ?? [];
-    const forgottenMs = new Map(failures.map(({ instance, untilMs }) => [instance, untilMs]));
-    const retries = pending.filter(({ task }) => forgottenMs.has(task.instance) && mayWait(task));
+    const retries = pending.filter((demand) => waitEndMs(demand, failures) > clock.nowMs());
     const blamed = failures.filter(({ isAvoided }) => isAvoided);
     const failedOn = [...new Set(blamed.map(({ agent }) => agent))].sort();
     const dueMs = Math.min(...failures.map(({ untilMs }) => untilMs));
@@ -123,21 +126,32 @@ export class RetryWaits {
       const hasRoom = lacks.includes(undefined);
       // Quota can come without a change of these agents, so each cycle looks again.
       if (lacks.includes('quota')) entry.dueMs = 0;
-      for (const { task, notBeforeMs = 0 } of alike) {
+      for (const demand of alike) {
+        const [{ task, notBeforeMs = 0 }, untilMs] = [demand, waitEndMs(demand, failures)];
         // Room that was made for the retry is not given up.
         const heldOn = holdsOf(key).find(({ instance }) => instance === task.instance)?.agent;
         const hasPassed = hadPassed(task.podName) || (hasRoom && !heldOn);
         const isDue = notBeforeMs <= clock.nowMs();
-        if (!isDue) entry.dueMs = Math.min(entry.dueMs, notBeforeMs);
+        entry.dueMs = Math.min(entry.dueMs, untilMs, isDue ? Infinity : notBeforeMs);
         entry.waits.set(task.podName, {
           avoided: failedOn.filter((agent) => agent !== heldOn),
-          untilMs: forgottenMs.get(task.instance) as number,
+          untilMs,
           state: isDue ? (hasPassed ? 'passedRoom' : 'noRoom') : 'backingOff',
         });
       }
     }
     return entry.waits;
   }
+}
+
+/** Returns when a task stops avoiding agents. For a first try, that is long ago. */
+function waitEndMs({ task, isLastTry }: Demand, failures: readonly RetriedFailure[]): number {
+  const own = failures.findLast(({ instance }) => instance === task.instance);
+  // In an Indexed Job, a Pod of another index may have taken the number of the failed Pod.
+  const failure = own ?? failures.findLast(({ atMs }) => isLastTry && atMs <= task.sinceMs);
+  if (failure === undefined || !mayWait(task)) return 0;
+  const spareEndMs = Math.max(failure.atMs, task.sinceMs) + SPARE_WAIT_MS;
+  return isLastTry ? failure.untilMs : Math.min(failure.untilMs, spareEndMs);
 }
 
 /** Returns an agent outside `failedOn` that could hold the task if no other task used room or quota. */

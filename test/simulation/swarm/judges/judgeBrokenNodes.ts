@@ -8,7 +8,7 @@ import { fits } from '../../untidy/reference.ts';
 import type { JudgeOf, Run } from '../run.ts';
 import { pronounce, type Verdict } from './judge.ts';
 import { workloads } from './restScene.ts';
-import { endOf, failuresAt, hasFailed, otherAgents } from './retries.ts';
+import { endOf, failuresAt, hasFailed, otherAgents, waitMsAfter } from './retries.ts';
 
 /** A Pod may be placed this long after its node was chosen, for example in held room. */
 const CHOICE_MS = 4000;
@@ -108,6 +108,8 @@ function judgeWait(
     job.isGuest && (job.instances > 1 || record.createdMs < endOf(former ?? record));
   const isRetry = former && hasFailed(former) && !mayBeSibling;
   if (!isRetry || former.node !== node || (former.endedMs ?? 0) < facts.nowMs - MEMORY_MS)
+    return undefined;
+  if (facts.nowMs >= endOf(former) + waitMsAfter(facts, job, former) - REACTION_MS)
     return undefined;
   const sinceMs = (former.endedMs ?? 0) - facts.lagMs - CHOICE_MS;
   const blamedAt = (atMs: number) => failuresAt(facts, own, atMs).blamed;

@@ -9,11 +9,12 @@ import {
 } from '../../safety/facts/podRecord.ts';
 import { type Agent, type Cluster, type Job, waitingCount } from '../../untidy/cluster.ts';
 import { fits } from '../../untidy/reference.ts';
-import { historyOf, type Rest } from './restScene.ts';
+import { historyOf, objectOf, type Rest } from './restScene.ts';
 
 // The wait of a retry for another node, from Pods and specs. Source: docs/guide/batch.md.
 
 const RETRY_WAIT_MS = 3_600_000;
+const SPARE_WAIT_MS = 180_000;
 
 /** A kubelet's rejection has a wait of its own. */
 export const hasFailed = ({ pod, stopped }: PodRecord): boolean =>
@@ -67,6 +68,16 @@ export function failuresAt(facts: Facts, history: readonly PodRecord[], atMs: nu
   return { failures, blamed };
 }
 
+/** Returns how long the retry of a failed Pod waits. The Kubernetes Jobs of a story have no last try. */
+export function waitMsAfter(facts: Facts, job: Job, failure: PodRecord): number {
+  if (job.isGuest) return SPARE_WAIT_MS;
+  const { maxRetries = 0 } = objectOf(facts, job)?.spec ?? {};
+  const spent = historyOf(facts, job).filter(
+    (record) => instanceOf(record) === instanceOf(failure) && hasFailed(record),
+  );
+  return spent.length < maxRetries ? SPARE_WAIT_MS : RETRY_WAIT_MS;
+}
+
 /** Returns the agents without one of these failures that could hold the task if no role used room or quota. */
 export function otherAgents(
   cluster: Cluster,
@@ -109,22 +120,28 @@ export function retryWaitOf(rest: Rest, job: Job) {
   const { failures, blamed } = failuresAt(facts, history, facts.nowMs);
   if (blamed.length === 0) return undefined;
   const latest = new Map(history.map((record) => [instanceOf(record), record]));
-  const retried = [...new Set(failures.map(instanceOf))].filter(
-    (instance) => latest.get(instance)?.endedMs !== undefined,
-  );
+  const gated = history.find(({ node, endedMs }) => node === '' && endedMs === undefined);
+  const waitsStill = (failure: PodRecord, sinceMs = -Infinity): boolean =>
+    facts.nowMs <
+    Math.max(sinceMs, endOf(failure)) + waitMsAfter(facts, job, failure) + REACTION_MS;
+  const retried = failures.filter((failure) => {
+    const { endedMs } = latest.get(instanceOf(failure)) ?? {};
+    return job.isGuest
+      ? waitsStill(failure, gated?.createdMs)
+      : endedMs !== undefined && waitsStill(failure, endedMs);
+  });
   // A guest does not say which Pod it replaces.
-  const retries = job.isGuest ? failures.length : retried.length;
+  const retries = job.isGuest ? retried.length : new Set(retried.map(instanceOf)).size;
   if (retries < waitingCount(scene, job) || otherAgents(scene, job, blamed).length === 0)
     return undefined;
   const avoided = scene.agents.filter(({ name }) => blamed.some(({ node }) => node === name));
-  // The clock of a node can shorten a job's back-off to nothing.
-  const gated = history.find(({ node, endedMs }) => node === '' && endedMs === undefined);
   // The wait begins with the first end after which a node is avoided.
   const beganMs = facts.pods
     .map(endOf)
     .filter((atMs) => atMs >= Math.min(...blamed.map(endOf)) && atMs <= facts.nowMs)
     .sort((left, right) => left - right)
     .find((atMs) => failuresAt(facts, history, atMs).blamed.length > 0);
+  // The clock of a node can shorten a job's back-off to nothing.
   const dueMs = Math.max(gated?.createdMs ?? 0, beganMs ?? 0);
   return {
     avoided: avoided.map(({ name }) => name),

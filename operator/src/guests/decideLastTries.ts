@@ -1,0 +1,46 @@
+import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import { isTracked } from '../tasks/jobTracking.ts';
+import type { OwnerObject } from '../tasks/ownerKinds.ts';
+import type { GuestDemand } from './decideDemand.ts';
+import type { GuestPod } from './rules/members.ts';
+
+const INDEX_FAILURES = 'batch.kubernetes.io/job-index-failure-count';
+
+export interface TryFacts {
+  /** Unset if the Job cannot be read. Each retry may then be the last. */
+  readonly job: OwnerObject | undefined;
+  /** The Pods of the PodSet, in any state. */
+  readonly pods: readonly GuestPod[];
+  /** The numbers of the failed Pods. Whichever Pod has taken one counts as a retry. */
+  readonly failed: readonly number[];
+}
+
+/**
+ * Marks the retries whose failure could end their Job or their index. The Pods of a Job share its
+ * `backoffLimit`, so each other Pod that could fail counts as a try, except for later retries.
+ *
+ * Example: the limit is 6, three Pods have failed, two run, and two retries wait. The first retry
+ * would be the sixth failure at worst. The second could be the seventh, so it is a last try.
+ *
+ * Source: Kubernetes `pkg/controller/job/job_controller.go`, `trackJobStatusAndRemoveFinalizers`.
+ */
+export function decideLastTries(
+  pending: readonly GuestDemand[],
+  { job, pods, failed }: TryFacts,
+): readonly GuestDemand[] {
+  const { backoffLimit = 0, backoffLimitPerIndex = Infinity } = job?.spec ?? {};
+  const retries = pending.filter(({ task }) => failed.includes(task.instance));
+  // A failed Pod loses its finalizer before it counts in `status.failed`.
+  const uncounted = new Set<string | undefined>(job?.status?.uncountedTerminatedPods?.failed);
+  for (const pod of pods.filter(isTracked))
+    if (pod.status?.phase !== 'Succeeded' && controllerOf(pod)?.uid === job?.metadata.uid)
+      uncounted.add(pod.metadata.uid);
+  for (const { pod } of retries) uncounted.delete(pod.metadata.uid);
+  const spare = backoffLimit - (job?.status?.failed ?? 0) - uncounted.size;
+  const last = new Set(retries.slice(Math.max(0, spare)));
+  const isLastOfIndex = ({ pod }: GuestDemand): boolean =>
+    Number(pod.metadata.annotations?.[INDEX_FAILURES]) >= Math.max(1, backoffLimitPerIndex);
+  return pending.map((demand) =>
+    last.has(demand) || isLastOfIndex(demand) ? { ...demand, isLastTry: true } : demand,
+  );
+}
