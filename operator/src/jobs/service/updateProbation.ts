@@ -2,6 +2,8 @@ import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import { planOf } from '../../../../common/model/processes/plan.ts';
 import { decideMustWork } from '../../../../common/model/processes/probation.ts';
+import { parseTime } from '../../../../common/model/timestamps.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { newestTasks } from '../shared/decideSlotPlan.ts';
 import type { DemandSlot } from '../shared/types.ts';
@@ -27,6 +29,7 @@ export function probationOf(facts: ServiceJobFacts): Probation | undefined {
   // The members of a gang start together: `restoresGang` chooses their template.
   if (hasWorked(facts, templateHash) || isIdleGang(facts)) return undefined;
   const { lostAgents = [], acceptedAgents = 0 } = agentsStatus(facts, ownUpdate(facts));
+  const startedMs = timeOf(ownUpdate(facts)?.startedAt) ?? Infinity;
   const newest = lazy(() => newestTasks(tasks));
   const byInstance = (holds: (task: TaskView) => boolean) => (instance: number) => {
     const task = newest().get(instance);
@@ -34,6 +37,7 @@ export function probationOf(facts: ServiceJobFacts): Probation | undefined {
   };
   return {
     isSuspect: lostAgents.length > acceptedAgents,
+    wasPreempted: (facts.status.preempted ?? []).some(({ at }) => parseTime(at) >= startedMs),
     hasLostAgent: byInstance((task) => hasLostAgent(task, isAgentDown)),
     hasCrashed: byInstance((task) => hasExited(task) || hasFailedBefore(task)),
   };

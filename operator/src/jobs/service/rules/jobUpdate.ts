@@ -18,6 +18,8 @@ export interface UpdateInstance {
 export interface Probation {
   /** True if an agent has died under the target template, and no person has accepted that. */
   readonly isSuspect: boolean;
+  /** True if a Pod was preempted during the update. It may have been the one that tried the template. */
+  readonly wasPreempted?: boolean;
   /** True if the instance does not work because its agent has died. */
   readonly hasLostAgent: (instance: number) => boolean;
   /** True if the instance's program has exited, so that the update may repair it. */
@@ -264,7 +266,7 @@ function probationBatch(
 ): { readonly places: number; readonly excluded: ReadonlySet<number> } {
   if (probation === undefined || (!probation.isSuspect && having('Arrived').length > 0))
     return { places: Number.POSITIVE_INFINITY, excluded: new Set() };
-  const starting = isShortOfRoom === true ? [] : having('Waiting');
+  const starting = isShortOfRoom === true && !probation.wasPreempted ? [] : having('Waiting');
   const taken = having('Replaced', 'Arriving').length + starting.length;
   // Instances that are broken or missing when the update begins may be its very reason.
   const needsPlace = (instance: number): boolean =>
