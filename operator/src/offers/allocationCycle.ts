@@ -266,7 +266,7 @@ export class AllocationCycle {
   }
 
   #issue(planned: readonly PlannedOffer[]): readonly OutstandingOffer[] {
-    const { options, connected, outstanding } = this.#parts;
+    const { options, connected, outstanding, scheduler } = this.#parts;
     const mayAct = options.mayAct();
     const holds = lazy(() =>
       openHoldsNow(options.world, options.launcher.assumed(), options.holds()),
@@ -274,6 +274,7 @@ export class AllocationCycle {
     const offers = planned
       .filter((offer) => isEmpty(offer.fromHold) || isStillHeld(offer, holds()))
       .filter((offer) => mayAct && connected.wants(offer.framework, offer.role))
+      .filter((offer) => !scheduler?.keepsFrom(offer))
       .map((offer) => {
         const unavailability = this.#unavailable.get(offer.agent);
         return unavailability === undefined ? offer : { ...offer, unavailability };

@@ -1,6 +1,6 @@
 import type { AgentId, RolePath } from '../../../common/model/ids.ts';
 import type { Rooms } from '../allocator/rooms.ts';
-import type { TurnOptions } from '../allocator/types.ts';
+import type { PlannedOffer, TurnOptions } from '../allocator/types.ts';
 import type { Hold } from '../capacity/hold.ts';
 import type { MatchInput, Placement } from '../placement/matcher.ts';
 import type { ReturnInput } from '../reservations/decideReturn.ts';
@@ -18,6 +18,8 @@ export interface OwnScheduler {
   hasWork(cycle: number): boolean;
   /** True if one framework may have to get offers before another, which takes a round too. */
   ordersOffers(): boolean;
+  /** True while the room is kept from the framework for a task that will reclaim it. */
+  keepsFrom(offer: PlannedOffer): boolean;
   /** Places and launches a bounded number of tasks. Returns false if it has more to try. */
   place(round: Round): boolean;
 }

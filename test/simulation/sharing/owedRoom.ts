@@ -15,6 +15,7 @@ import {
   policyBetween,
   type Scene,
   type SharedJob,
+  waitingJobs,
 } from './scene.ts';
 import {
   findVictims,
@@ -67,6 +68,19 @@ function reclaimable(moment: Moment, job: SharedJob, giver: string) {
   };
 }
 
+/** Free room may be kept from a job for as long as another role's job waits to reclaim from it. */
+function keptSeconds(moment: Moment, job: SharedJob): number {
+  const { scene } = moment;
+  const delays = waitingJobs(scene).flatMap((rival) => {
+    if (rival.role === job.role || job.tier !== 'preemptible') return [];
+    const { afterSeconds } = policyBetween(scene, rival.role, job.role);
+    const isOwed = Object.values(reclaimable(moment, rival, job.role)).flat().length > 0;
+    const isEarly = scene.nowMs - rival.waitsSinceMs < 1000 * (afterSeconds + SLACK_SECONDS);
+    return isOwed && isEarly ? afterSeconds : [];
+  });
+  return Math.max(0, ...delays);
+}
+
 /** Looks for room that a waiting job must get: free room, or the room of victims. */
 export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined {
   const { scene } = moment;
@@ -77,7 +91,12 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
     const held = withGatheredRoom(after, job);
     return hasRoom(job.tier === 'production' ? backedByBorrowers(held) : held, job, agents);
   };
-  if (fitsIn(scene)) return { kind: `${who} does not get free room`, job, seconds: SLACK_SECONDS };
+  if (fitsIn(scene))
+    return {
+      kind: `${who} does not get free room`,
+      job,
+      seconds: SLACK_SECONDS + keptSeconds(moment, job),
+    };
   if (!hasKnownSize(scene, job)) return undefined;
   if (agents.every((agent) => meetsRefusedLimit(scene, job, agent))) return undefined;
   const suspect = (kind: string, victims: readonly LivePod[], waitSeconds = 0): Suspicion => ({

@@ -45,7 +45,12 @@ export function dueTasks(
     if (quorum > 1 && tasks.filter(({ isElastic }) => !isElastic).length < quorum) return [];
     const members = group.gang && !hasBegun(sources, group) ? tasks.slice(0, quorum) : [task];
     const own = fixed.filter(({ jobKey }) => jobKey === group.jobKey);
-    const isDue = own.length > 0 ? fitsHeldRoom(claims, tasks, own) : fitsFreeRoom(claims, members);
+    // Room that another role will reclaim may stay idle. The oracles judge for how long.
+    const isKept = (agent: AgentId): boolean =>
+      group.tier === 'preemptible' &&
+      scheduler.comingReclaims.on(agent).some(({ taskClass }) => taskClass.role !== group.role);
+    const isDue =
+      own.length > 0 ? fitsHeldRoom(claims, tasks, own) : fitsFreeRoom(claims, members, isKept);
     return isDue ? task : [];
   });
 }
@@ -79,7 +84,11 @@ function fitsHeldRoom(
   return [...agents].every(([instance, agent]) => room.take(agent, groups.get(instance) ?? group));
 }
 
-function fitsFreeRoom(claims: Claims, members: readonly PendingTask[]): boolean {
+function fitsFreeRoom(
+  claims: Claims,
+  members: readonly PendingTask[],
+  isKept: (agent: AgentId) => boolean,
+): boolean {
   const { group } = members[0] as PendingTask;
   const { sources, requests } = claims;
   const { agents } = sources.snapshot().snapshot;
@@ -87,6 +96,7 @@ function fitsFreeRoom(claims: Claims, members: readonly PendingTask[]): boolean 
   if (!isForming && !isPinned(group)) return false;
   const open = agents.filter(
     (agent) =>
+      (isForming || !isKept(agent.id)) &&
       !requests.some((hold) =>
         isGuarded({ ...hold, state: 'waiting', podSlots: 0 }, group, poolOf(agent).name),
       ),

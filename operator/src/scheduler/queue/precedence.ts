@@ -1,6 +1,7 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, lazy, memoize } from '../../../../common/model/memo.ts';
+import { fits, type Resources, resourcesOf, subtract } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { Rooms } from '../../allocator/rooms.ts';
 import { reclaimRootOf, sharingAt } from '../../allocator/sharingAt.ts';
@@ -16,6 +17,7 @@ import { ruleOnceStarted } from '../../sharing/taker.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
+import type { ComingReclaims } from './comingReclaims.ts';
 
 export interface PrecedenceSources extends Pick<SchedulerTools, 'world' | 'clock'> {
   /** All workloads that preempt, including frameworks. */
@@ -66,7 +68,8 @@ export function exposedFrameworks(sources: PrecedenceSources): readonly TaskGrou
  */
 export class Precedence {
   readonly #sources: PrecedenceSources;
-  readonly #rooms: Rooms;
+  readonly #coming: ComingReclaims;
+  readonly #rooms: Rooms | undefined;
   /** The tasks that start in this round or in held room, and are not in the books yet. */
   readonly #unbooked: (readonly [TaskGroup, AgentId])[] = [];
   readonly #books = lazy(() => this.#sources.books());
@@ -77,7 +80,9 @@ export class Precedence {
   readonly rootOf = (role: string): string => reclaimRootOf(this.#sources.roles(), role);
   readonly #fitting = new Map<TaskGroup, boolean>();
 
-  constructor(sources: PrecedenceSources, rooms: Rooms) {
+  /** Without `rooms`, no framework has room. */
+  constructor(sources: PrecedenceSources, coming: ComingReclaims, rooms?: Rooms) {
+    this.#coming = coming;
     this.#sources = sources;
     this.#rooms = rooms;
   }
@@ -105,15 +110,25 @@ export class Precedence {
   /** Whether `waiting` could reclaim the next task of `starting`, once `ahead` of its own have started. */
   couldReclaim(waiting: PendingTask, starting: TaskGroup, pool: string, ahead = 0): boolean {
     if (waiting.group.role === starting.role || !this.mayPreempt(waiting)) return false;
-    const books = this.#books();
-    for (const [group, agent] of this.#unbooked.splice(0))
-      books.in(this.#poolOf(agent)).change(books.classOfWaiting(group), 1);
+    const books = this.#currentBooks();
     const [book, own] = [books.in(pool), books.classOfWaiting(waiting.group)];
     return book.supposing(
       own,
       ahead,
       () => ruleOnceStarted(book, own, books.classOfWaiting(starting)) !== undefined,
     );
+  }
+
+  /** Whether the group's next task would take some of an agent's `free` room that a coming reclaim needs. */
+  keepsFrom(starting: TaskGroup, agent: AgentId, free: Resources): boolean {
+    const reclaims = this.#coming.on(agent);
+    if (reclaims.length === 0 || starting.tier !== 'preemptible') return false;
+    const books = this.#currentBooks();
+    const [book, own] = [books.in(this.#poolOf(agent)), books.classOfWaiting(starting)];
+    const takers = reclaims.flatMap(({ taskClass, levels }) =>
+      ruleOnceStarted(book, taskClass, own, levels) ? taskClass : [],
+    );
+    return takers.length > 0 && !fits(starting.resources, subtract(free, resourcesOf(takers)));
   }
 
   /** Returns what a framework would start in a role. */
@@ -144,8 +159,15 @@ export class Precedence {
     });
   }
 
+  #currentBooks(): ShareBooks {
+    const books = this.#books();
+    for (const [group, agent] of this.#unbooked.splice(0))
+      books.in(this.#poolOf(agent)).change(books.classOfWaiting(group), 1);
+    return books;
+  }
+
   #hasRoom(group: TaskGroup): boolean {
-    const search = () => !this.#rooms.search(needOf(group)).rooms().next().done;
+    const search = () => this.#rooms?.search(needOf(group)).rooms().next().done === false;
     return entryOf(this.#fitting, group, search);
   }
 

@@ -6,8 +6,8 @@
  * - the replacement of an essential task that a drain or a higher tier has evicted;
  * - the extra Pod of a rollout, while no other extra Pod of its role is younger than `minRunSeconds`.
  *
- * This is an order, and no right to evict. A fair share may take an extra Pod back after that time, so
- * a broken template costs the other roles at most the capacity of one Pod.
+ * This is an order, and no right to evict. A fair share may take an extra Pod back after that time. If
+ * that Pod was not ready, its template is no longer served first, so it costs the other roles one Pod, once.
  */
 
 import { isEssential } from '../../../../common/model/grade.ts';
@@ -26,6 +26,7 @@ import { taskViewOf } from '../../tasks/taskView.ts';
 import type { WorkloadSources } from '../records/preemptionRecords.ts';
 import type { Workload } from '../workload.ts';
 import { liveTasksOf } from './gatherJobShares.ts';
+import type { StuckTemplates } from './stuckTemplates.ts';
 
 export interface ServedFirstSources
   extends WorkloadSources,
@@ -35,6 +36,7 @@ export interface ServedFirstSources
   readonly rollingOut: ReadonlySet<string>;
   /** The groups of the tasks that are being launched. */
   readonly launching: () => readonly TaskGroup[];
+  readonly stuck: StuckTemplates;
   readonly nowMs: number;
 }
 
@@ -70,7 +72,9 @@ export class ServedFirst {
       return remedies.length === 0 ? '' : `; to start sooner, ${remedies.join(', or ')}`;
     };
     if (this.has(group)) return `it gets the next capacity that comes free${advice()}`;
-    if (!isCandidate(group) || !this.#isSurge(group)) return undefined;
+    if (!isCandidate(group) || !this.isSurge(group)) return undefined;
+    if (this.#isStuck(group))
+      return `a new Pod was reclaimed before it became ready, so this one waits for its role's turn${advice('correct the template')}`;
     if (!this.#fitsOldPod(group))
       return `the new Pod is larger than an old one, so it waits for its role's turn${advice('let an old Pod stop first (maxUnavailable of a Deployment)')}`;
     const ahead = this.#isExtraPod(group) && this.#rolloutAhead(group);
@@ -107,7 +111,14 @@ export class ServedFirst {
 
   /** An extra Pod is no larger than an old one, or a rollout would be a way to grow. */
   #isExtraPod(group: TaskGroup): boolean {
-    return this.#isSurge(group) && this.#fitsOldPod(group) && this.#minRunMsIn(group.role) > 0;
+    if (!this.isSurge(group) || this.#isStuck(group)) return false;
+    return this.#fitsOldPod(group) && this.#minRunMsIn(group.role) > 0;
+  }
+
+  #isStuck({ jobKey }: TaskGroup): boolean {
+    const workload = this.#sources.workloads.get(jobKey);
+    const next = workload?.pending.find(({ task }) => !task.group.isOutdated);
+    return workload !== undefined && next !== undefined && this.#sources.stuck.has(workload, next);
   }
 
   #fitsOldPod(group: TaskGroup): boolean {
@@ -116,7 +127,7 @@ export class ServedFirst {
   }
 
   /** Whether the group's next task would be the one that a rollout starts beyond its replicas. */
-  #isSurge(group: TaskGroup): boolean {
+  isSurge(group: TaskGroup): boolean {
     const { world, workloads, rollingOut } = this.#sources;
     if (!rollingOut.has(group.jobKey) || group.isOutdated) return false;
     const live = liveTasksOf(world, serviceOf(group) as string);

@@ -19,10 +19,11 @@ import type { RolePath } from '../../../../common/model/ids.ts';
 import type { JobFault, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { lazy, memoize } from '../../../../common/model/memo.ts';
 import { withoutPoolWait } from '../../../../common/model/pools.ts';
-import { subtract } from '../../../../common/model/resources.ts';
+import { isEmpty, subtract } from '../../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { tolerates } from '../../../../common/model/taints.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
+import type { PlannedOffer } from '../../allocator/types.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import type { AllocationLoop } from '../../offers/allocationLoop.ts';
 import type { LedgerNews, OwnScheduler, Round } from '../../offers/ownScheduler.ts';
@@ -42,6 +43,7 @@ import type { Demand, Workload } from '../workload.ts';
 import { AdmissionCheck, type AdmissionOptions } from './admittedCount.ts';
 import { type Backlogs, tasksBehind } from './backlogs.ts';
 import { BlockedWorkloads } from './blockedWorkloads.ts';
+import { ComingReclaims } from './comingReclaims.ts';
 import { gatherJobAgents, gatherOutgoing } from './gatherJobAgents.ts';
 import { gatherJobShares, type JobShareSources } from './gatherJobShares.ts';
 import { gatherBacklogKey } from './groupNeeds.ts';
@@ -53,6 +55,7 @@ import { placeTasks } from './placeTasks.ts';
 import { PoolWaits } from './poolWaits.ts';
 import { exposedFrameworks, Precedence, type PrecedenceSources } from './precedence.ts';
 import { ServedFirst } from './servedFirst.ts';
+import { StuckTemplates } from './stuckTemplates.ts';
 import { UserUse } from './userUse.ts';
 
 /** How long a task may keep off an agent with scarce devices while a better one is on offer. */
@@ -84,6 +87,8 @@ export class WorkloadScheduler implements OwnScheduler {
   readonly blocked: BlockedWorkloads;
   readonly nextInLine: NextInLine;
   readonly userUse: UserUse;
+  readonly comingReclaims = new ComingReclaims(() => this.#options.loop.trigger());
+  readonly #stuck: StuckTemplates;
   /** Sends each group once, when its tasks or successors first find no place. */
   readonly misses = new Channel<TaskGroup>();
   readonly #announced = new WeakSet<Line>();
@@ -105,7 +110,7 @@ export class WorkloadScheduler implements OwnScheduler {
       poolWaits: this.poolWaits,
       clock: options.clock,
       isPlaced: (task) => this.#checkPlaced(task),
-      jobShares: () => this.#jobShares(),
+      jobShares: () => this.jobShares(),
       backlogKeyOf: (demands) => {
         const key = gatherBacklogKey(options, demands, this.userUse);
         return key && !this.rejectionOf((demands[0] as Demand).task.group.jobKey) ? key : undefined;
@@ -125,6 +130,7 @@ export class WorkloadScheduler implements OwnScheduler {
       isRunning: (uid) => this.#jobAgents().hasStayingTask(uid),
       onChangeoverEnd: () => options.loop.trigger(),
     });
+    this.#stuck = new StuckTemplates(options.world);
     this.#admission = new AdmissionCheck(options);
     wakeOnRuleChanges(options.world, this.#queue.lines);
     options.loop.serve(this);
@@ -274,8 +280,16 @@ export class WorkloadScheduler implements OwnScheduler {
     return precedence !== undefined && exposedFrameworks(precedence).length > 0;
   }
 
+  keepsFrom(offer: PlannedOffer): boolean {
+    if (this.comingReclaims.on(offer.agent).length === 0 || !isEmpty(offer.fromHold)) return false;
+    const precedence = this.#precedence();
+    const next = precedence?.nextOf(offer);
+    return next !== undefined && precedence?.keepsFrom(next, offer.agent, offer.resources) === true;
+  }
+
   place(round: Round): boolean {
-    const { world, clock, loop, guarantees, starts, onUnusable, precedence } = this.#options;
+    const { world, clock, loop, guarantees, starts, onUnusable } = this.#options;
+    const [jobShares, precedence] = [this.jobShares(), this.#precedence(round.rooms)];
     const { capacity } = this.#launches;
     const { lines } = this.#queue;
     const toTry = this.#linesToTry(round.cycle);
@@ -290,8 +304,12 @@ export class WorkloadScheduler implements OwnScheduler {
       capacity,
       nextInLine: this.nextInLine,
       blocked: this.blocked,
-      jobShares: this.#jobShares(),
-      precedence: precedence && new Precedence(precedence, round.rooms),
+      jobShares,
+      precedence,
+      // A share reclaims no essential task.
+      isKeptFrom: (group, { agent, resources }) =>
+        precedence?.keepsFrom(group, agent.id, resources) === true &&
+        (jobShares.lackedBy?.(group) ?? 0) <= 0,
       servedFirst: lazy(this.servedFirst),
       podSlots: loop.state.podSlots(),
       cluster: loop.state.cluster(),
@@ -325,17 +343,23 @@ export class WorkloadScheduler implements OwnScheduler {
       workloads,
       launching,
       rollingOut: this.#rollingOut,
+      stuck: this.#stuck,
       roles: loop.state.roles(),
       nowMs: clock.nowMs(),
     });
   };
+
+  #precedence(rooms?: Round['rooms']) {
+    const { precedence } = this.#options;
+    return precedence && new Precedence(precedence, this.comingReclaims, rooms);
+  }
 
   #jobAgents() {
     const { world, clock } = this.#options;
     return gatherJobAgents(world, this.#launches.inFlight, clock.nowMs());
   }
 
-  #jobShares() {
+  jobShares() {
     return { ...gatherJobShares(this.#options, this.#launches.inFlight), users: this.userShares() };
   }
 

@@ -1,0 +1,33 @@
+import { BoundedMap } from '../../../../common/model/boundedMap.ts';
+import { parseJobKey } from '../../../../common/model/keys.ts';
+import { liveTaskOf } from '../../capacity/ledger.ts';
+import type { World } from '../../runtime/world.ts';
+import { revisionOf } from '../holds/storedReplacements.ts';
+import type { Demand, Workload } from '../workload.ts';
+
+const MAX_WORKLOADS = 1_000;
+
+/** Knows the templates of which reclaim has taken a Pod that was not ready. It would take the next one too. */
+export class StuckTemplates {
+  readonly #pods: World['pods'];
+  /** The last Pod of each workload that was stopped while it was not ready. */
+  readonly #stopped = new BoundedMap<string, { pod: string; template: string }>(MAX_WORKLOADS);
+
+  constructor({ pods }: World) {
+    this.#pods = pods;
+    pods.track((before, after) => {
+      const task = before && (!after || after.metadata.deletionTimestamp) && liveTaskOf(before);
+      if (!task || !task.jobKey || task.deleting || task.readySinceMs !== undefined) return;
+      const template = revisionOf(task.pod) ?? task.templateHash;
+      this.#stopped.set(task.jobKey, { pod: task.key, template });
+    });
+  }
+
+  has({ key, records }: Workload, { task, templateHash }: Demand): boolean {
+    const stopped = this.#stopped.get(key);
+    const loss = records.preempted.findLast(({ pod }) => pod === stopped?.pod);
+    if (!loss?.rule.startsWith('Reclaim')) return false;
+    const pod = this.#pods.get({ namespace: parseJobKey(key).namespace, name: task.podName });
+    return stopped?.template === ((pod && revisionOf(pod)) ?? templateHash);
+  }
+}
