@@ -91,11 +91,22 @@ function mustGather({ scene, past }: Moment, job: SharedJob): boolean {
   const started = past.launches.findLast((launch) => launch.job.name === job.name)?.scene.nowMs;
   const sinceMs = Math.max(job.waitsSinceMs, job.retryMs, past.leaderSinceMs, started ?? 0);
   if (scene.nowMs - sinceMs < GATHER_AFTER_MS) return false;
+  // A peer that has waited longer is ahead. While its like still waits, the job has no turn to lose.
+  const isPeer = (other: SharedJob): boolean =>
+    other.role === job.role && other.tier === job.tier && other.priority === job.priority;
+  const isAhead = (other: SharedJob): boolean =>
+    other.name !== job.name && other.waitsSinceMs <= Math.max(job.waitsSinceMs, started ?? 0);
+  const last = past.launches.findLast((launch) => isPeer(launch.job))?.job;
+  const wasInTurn = last !== undefined && isAhead(last);
+  const isQueued =
+    wasInTurn &&
+    waitingJobs(scene).some(
+      (other) => isPeer(other) && isAhead(other) && cpus(other) === cpus(last),
+    );
   const isBehind = (other: SharedJob): boolean => {
     if (other.tier !== job.tier) return job.tier === 'production';
-    return other.role === job.role
-      ? other.priority <= job.priority
-      : goesFirst(scene, job.role, other.role);
+    if (other.role !== job.role) return !isQueued && goesFirst(scene, job.role, other.role);
+    return isPeer(other) ? !wasInTurn : other.priority < job.priority;
   };
   const isOvertaken = scene.jobs.some(
     (other) =>

@@ -24,7 +24,7 @@ const late = (name: string, cpus: number, agent = 'A', more: Setting = {}) =>
 const OWN = { role: 'web' };
 
 // biome-ignore format: a table
-test.each<Partial<ClusterSetting> & { when: string; tasks: TaskView[]; pool?: string; is: boolean }>([
+test.each<Partial<ClusterSetting> & { when: string; tasks: TaskView[]; pool?: string; ahead?: { untilMs: number; areMore: boolean }; is: boolean }>([
   { when: 'a small task has started beside an old one', tasks: [late('a', 1), task('b', 2)], is: true },
   { when: 'it has started in the same pool', agents: POOLS, tasks: [late('a', 1)], pool: 'a', is: true },
   { when: 'it has started in another', agents: POOLS, tasks: [task('a', 1), late('b', 1, 'B')], pool: 'a', is: false },
@@ -32,8 +32,14 @@ test.each<Partial<ClusterSetting> & { when: string; tasks: TaskView[]; pool?: st
   { when: 'the two roles have equal shares', tasks: [late('a', 1), task('b', 1, 'A', OWN)], is: false },
   { when: 'it is served first', tasks: [late('a', 1), task('b', 3, 'A', OWN)], ...SERVED_FIRST, is: true },
   { when: "a peer has started after the job's own last start", tasks: [late('a', 1, 'A', OWN), task('b', 3, 'A', { ...OWN, job: 'web' })], is: true },
-])('a task of 3 CPUs is overtaken if $when: $is', ({ agents = [A], pool, is, ...cluster }) => {
-  expect(isOvertaken(preemptionState({ agents, ...cluster }), groupOf('web', 3), { sinceMs: 5000, pool })).toBe(is);
+  { when: 'a peer has started that was ahead', tasks: [late('a', 1, 'A', OWN)], ahead: { untilMs: 6000, areMore: false }, is: false },
+  { when: 'a peer has started outside the queue', tasks: [late('a', 1, 'A', OWN)], ahead: { untilMs: 5999, areMore: true }, is: true },
+  { when: 'a lower priority has started', tasks: [late('a', 1, 'A', { ...OWN, priority: -1 })], ahead: { untilMs: 6000, areMore: true }, is: true },
+  { when: 'another role has started while peers wait ahead', tasks: [late('a', 1)], ahead: { untilMs: 6000, areMore: true }, is: false },
+  { when: 'those peers have stopped starting', tasks: [late('a', 1)], ahead: { untilMs: 5000, areMore: true }, is: true },
+  { when: 'no peer is ahead any more', tasks: [late('a', 1)], ahead: { untilMs: 6000, areMore: false }, is: true },
+])('a task of 3 CPUs is overtaken if $when: $is', ({ agents = [A], pool, ahead, is, ...cluster }) => {
+  expect(isOvertaken(preemptionState({ agents, ...cluster }), groupOf('web', 3), { sinceMs: 5000, pool, ahead })).toBe(is);
 });
 
 const ORG = reclaiming('FairShare', 'org');

@@ -17,18 +17,28 @@ import type { PreemptionState } from '../preemption/state.ts';
 import type { Terms } from '../preemption/terms.ts';
 import { LIMIT_CHECKS, quotaVeto } from '../quotaChecks.ts';
 
+interface Wait {
+  readonly sinceMs: number;
+  readonly pool: string | undefined;
+  /**
+   * Set if the peers that have started until `untilMs` were ahead of the group in their queue. While
+   * there `areMore` like them, no turn of the role would have gone to the group.
+   */
+  readonly ahead?: { readonly untilMs: number; readonly areMore: boolean } | undefined;
+}
+
 /**
  * Whether a task that is smaller than the waiting `group` has started since `sinceMs`, although the
  * group should have gone first. The group goes before:
  * - tasks of a lower tier;
  * - tasks of the same tier in another role that has a higher share, or in any if it is served first;
- * - tasks of the same tier and role that have no higher priority.
+ * - tasks of the same tier and role that have no higher priority, unless they were `ahead` of it.
  * Revocable tasks do not count. With a `pool`, only the tasks and shares in that pool count.
  */
 export function isOvertaken(
   { forecast, order }: PreemptionState,
   group: TaskGroup,
-  { sinceMs, pool }: { readonly sinceMs: number; readonly pool: string | undefined },
+  { sinceMs, pool, ahead }: Wait,
 ): boolean {
   const { index } = forecast;
   const needed = minimumSizeOf(group);
@@ -36,21 +46,21 @@ export function isOvertaken(
   const ownSinceMs = index
     .tasksOfJob(group.jobUid)
     .reduce((latest, task) => Math.max(latest, task.createdAtMs), sinceMs);
+  const isQueued = ahead?.areMore && ahead.untilMs > sinceMs;
   return index.kinds().some(({ rank, classes }) => {
     forecast.visits += 1;
-    const isOwn = rank.role === group.role;
+    const [isOwn, lead] = [rank.role === group.role, compareRanks(group, rank)];
+    const fromMs = isOwn ? Math.max(ownSinceMs, (lead === 0 && ahead?.untilMs) || 0) : sinceMs;
     const hasStarted = [...classes.values()].some(
       (taskClass) =>
         (pool === undefined || taskClass.pool === pool) &&
-        taskClass.newestMs > (isOwn ? ownSinceMs : sinceMs) &&
+        taskClass.newestMs > fromMs &&
         !fits(needed, taskClass.resources),
     );
     if (!hasStarted || rank.tier === 'revocable') return false;
-    const lead = compareRanks(group, rank);
     if (lead !== 0) return lead > 0;
-    return (
-      isOwn || order.compareShares(rank.role, group.role, pool) > 0 || forecast.isServedFirst(group)
-    );
+    if (isOwn || forecast.isServedFirst(group)) return true;
+    return !isQueued && order.compareShares(rank.role, group.role, pool) > 0;
   });
 }
 

@@ -31,6 +31,7 @@ import type { UnplacedSuccessor } from '../../placement/decideReplaceable.ts';
 import { checksReading, failedCheck } from '../../placement/fitChecks.ts';
 import { pinPlaced } from '../../placement/gather/pinToPools.ts';
 import type { GuaranteeInput } from '../../placement/guaranteeGuard.ts';
+import { nextTurnOf } from '../../placement/jobOrder.ts';
 import type { Placement } from '../../placement/matcher.ts';
 import { isKeptForRollback, type QuotaUse } from '../../placement/quotaChecks.ts';
 import { needOf } from '../../placement/sampleHosts.ts';
@@ -47,6 +48,7 @@ import { ComingReclaims } from './comingReclaims.ts';
 import { gatherJobAgents, gatherOutgoing } from './gatherJobAgents.ts';
 import { gatherJobShares, type JobShareSources } from './gatherJobShares.ts';
 import { gatherBacklogKey } from './groupNeeds.ts';
+import { LastStarts } from './lastStarts.ts';
 import { isLaunched, Launches, type LaunchOptions } from './launches.ts';
 import { type Line, wakeOnRuleChanges } from './lines.ts';
 import { NextInLine } from './nextInLine.ts';
@@ -88,6 +90,7 @@ export class WorkloadScheduler implements OwnScheduler {
   readonly nextInLine: NextInLine;
   readonly userUse: UserUse;
   readonly comingReclaims = new ComingReclaims(() => this.#options.loop.trigger());
+  readonly lastStarts = new LastStarts();
   readonly #stuck: StuckTemplates;
   /** Sends each group once, when its tasks or successors first find no place. */
   readonly misses = new Channel<TaskGroup>();
@@ -318,6 +321,8 @@ export class WorkloadScheduler implements OwnScheduler {
       awaitedOffers: (task) =>
         clock.nowMs() - (starts.sinceOf(task) ?? 0) < OFFER_WAIT_MS ? loop.state.offers() : [],
     });
+    for (const { task } of placed.keys())
+      this.lastStarts.note(nextTurnOf(task, jobShares), clock.nowMs());
     for (const [demand, placement] of placed) this.#launch(round, demand, placement);
     for (const hold of unusable) onUnusable?.(hold);
     for (const line of toTry.filter((each) => each.hasMissed && !this.#announced.has(each))) {

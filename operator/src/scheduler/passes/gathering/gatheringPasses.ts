@@ -255,9 +255,11 @@ export class GatheringPasses {
       outlook.nowMs - PROGRESS_MS,
     );
     const avoided = this.#avoided.get(group.jobKey)?.agents ?? new Set();
+    const { scheduler } = this.#tools;
+    const ahead = scheduler.lastStarts.aheadOf(tasks[0], queues.heads, scheduler.jobShares());
     return queues.scopesOf(group).flatMap((pool) => {
       const isStarving =
-        state.forecast.bursts.awaits(group) || isOvertaken(state, group, { sinceMs, pool });
+        state.forecast.bursts.awaits(group) || isOvertaken(state, group, { sinceMs, pool, ahead });
       const search = {
         tasks: tasks.length,
         waiting: tasks,

@@ -19,6 +19,8 @@ const MAX_LINEUP = 64;
 
 /** The order in which the waiting groups of one pass may gather room. Each pool has its own queue. */
 export class GatheringQueues {
+  /** The first task of each waiting group. */
+  readonly heads: readonly PendingTask[];
   readonly #pass: Pass;
   readonly #shares: PlanTools['shares'];
   readonly #users: UserShares;
@@ -30,6 +32,7 @@ export class GatheringQueues {
     this.#pass = pass;
     this.#shares = shares;
     this.#contenders = pass.contenders();
+    this.heads = this.#contenders.map(({ tasks }) => tasks[0]);
   }
 
   /** Returns the pools in which a group may gather, in the order in which it tries them. */
