@@ -38,7 +38,7 @@ rules:
   # To stop gating new Pods, and to let the gated ones through.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingadmissionpolicybindings, mutatingwebhookconfigurations]
-    resourceNames: [{{ include "mezzo.clusterName" . }}-gate]
+    resourceNames: [{{ include "mezzo.clusterName" . }}-gate, {{ include "mezzo.clusterName" . }}-borrow]
     verbs: [delete]
   - apiGroups: [mezzo.dev]
     resources: [podsets]
@@ -195,7 +195,7 @@ spec:
             - name: MEZZO_UNINSTALL_JOB_SECONDS
               value: {{ $deadline | quote }}
             - name: MEZZO_UNINSTALL_GATE
-              value: {{ include "mezzo.clusterName" . }}-gate
+              value: {{ include "mezzo.clusterName" . }}-gate,{{ include "mezzo.clusterName" . }}-borrow
             - name: MEZZO_OPERATOR_PODS
               value: {{ include "mezzo.selectorLabels" (dict "root" . "component" "operator") | replace ": " "=" | replace "\n" "," }}
             {{- with include "mezzo.apiServerEnv" . }}

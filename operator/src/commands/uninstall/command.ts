@@ -35,7 +35,7 @@ const FLAGS = {
   gate: {
     type: NAME,
     variable: 'MEZZO_UNINSTALL_GATE',
-    help: 'Policy binding or webhook configuration that gates new Pods. It is deleted first.',
+    help: 'Policy bindings or webhook configurations that change new Pods, separated by commas. They are deleted first.',
   },
   tasks: {
     type: oneOf('ACTION', ['stop', 'keep']),

@@ -24,9 +24,13 @@ const GATING_KINDS = [
 /** An API server reloads its policies once per second, and gates new Pods until then. */
 const POLICY_RELOAD_MS = 3_000;
 
-/** Deletes the policy binding or webhook configuration with this name, unless Helm already has. */
-export async function stopGating({ api, clock }: CommandTools, name: string): Promise<void> {
-  for (const ref of GATING_KINDS) await ignoreMissing(api.delete(ref, { name }));
+/** Deletes the policy bindings or webhook configurations with these names, unless Helm already has. */
+export async function stopGating(
+  { api, clock }: CommandTools,
+  names: readonly string[],
+): Promise<void> {
+  for (const name of names)
+    for (const ref of GATING_KINDS) await ignoreMissing(api.delete(ref, { name }));
   await sleep(clock, POLICY_RELOAD_MS);
 }
 

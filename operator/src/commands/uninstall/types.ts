@@ -5,7 +5,7 @@ export interface UninstallOptions {
   /** Labels of the operator's Pods. Used to find the Pods if the Deployment is already gone. */
   readonly podLabels?: string | undefined;
   readonly lease: string;
-  /** Name of the policy binding or webhook configuration that gates new Pods. */
+  /** The policy bindings or webhook configurations that change new Pods, separated by commas. */
   readonly gate?: string | undefined;
   /** Namespaces whose jobs and tasks belong to this operator. If absent, all namespaces do. */
   readonly namespaces?: readonly string[] | undefined;

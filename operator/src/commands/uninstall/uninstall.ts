@@ -1,5 +1,6 @@
 import { keyOf } from '../../../../common/model/keys.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
+import { amountOf } from '../../../../common/model/resources.ts';
 import { sleep } from '../../../../common/ports/clock.ts';
 import {
   isKubeError,
@@ -22,14 +23,18 @@ import {
   ROLES,
   SERVICE_JOBS,
 } from '../../../../common/schema/mezzoKinds.ts';
+import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
 import { SIZING_MAPS } from '../../jobs/sizing/guestRecords.ts';
 import { PAST_USE_MAP } from '../../platform/pastUse/levelRecords.ts';
 import { CHECKED_MAP } from '../../runtime/leaderNote.ts';
 import type { Lease } from '../../runtime/lease.ts';
 import { findMezzos } from '../../runtime/otherMezzo.ts';
+import { requestsLentCpu } from '../../tasks/borrowerShape.ts';
 import { isMarkedAsTask } from '../../tasks/jobOfPod.ts';
+import { REVOCABLE_CPU } from '../../tasks/taskView.ts';
 import { ignoreMissing, inParallel, listAll, listIn, type Namespaces } from '../objects.ts';
 import type { CommandTools } from '../tools.ts';
+import { unboundPods } from '../ungate/ungatePods.ts';
 import { releaseGuests, stopGating } from './guests.ts';
 import { operatorRuns, stopOperator } from './operatorPods.ts';
 import type { UninstallOptions, UninstallReport } from './types.ts';
@@ -62,7 +67,7 @@ const MAX_ROUNDS = 10;
  * If another Mezzo runs in the cluster, jobs, tasks and gated Pods belong to it, and only the lease
  * is deleted.
  *
- * 1. Removes the policy or webhook that gates new Pods.
+ * 1. Removes the policies or the webhook that gate new Pods and move their CPU requests.
  * 2. `stop` only: deletes all jobs and frameworks, and waits for their tasks if an operator is
  *    running to stop them.
  * 3. Scales the operator to zero if it still exists, and waits for its Pods, so that finalizers are
@@ -70,7 +75,8 @@ const MAX_ROUNDS = 10;
  * 4. `stop` only: deletes the remaining task Pods.
  * 5. Removes Mezzo's finalizers from task Pods and Mezzo objects, and its scheduling gates from
  *    Pods.
- * 6. Removes Mezzo's extended resources from the nodes, and deletes the operator's lease.
+ * 6. Removes Mezzo's extended resources from the nodes, unless a Pod waits for them, and deletes
+ *    the operator's lease.
  * 7. Deletes the PodSets, and lets all gated guests through. No guest is stopped.
  * 8. Deletes the stored measurements of guests.
  *
@@ -96,7 +102,7 @@ export async function uninstall(
       gatesRemoved: 0,
     };
   }
-  if (options.gate !== undefined) await stopGating(tools, options.gate);
+  if (options.gate !== undefined) await stopGating(tools, options.gate.split(','));
   const stop = options.tasks === 'stop';
   const { namespaces } = options;
   const jobsDeleted = stop ? await deleteAll(tools, STOPPED_KINDS, namespaces) : 0;
@@ -223,27 +229,35 @@ async function removeFinalizer(api: KubeApi, ref: ResourceRef, object: KubeObjec
 
 const isOurs = (name: string): boolean => name.startsWith(FINALIZER_PREFIX);
 
+/**
+ * A waiting borrower requests lent CPU for life, and its deletion could lose work or fail its Job. So
+ * if there is one, each node goes on lending all its CPUs, and kube-scheduler can start the Pod.
+ */
 async function cleanNodes({ api, log }: CommandTools): Promise<number> {
-  const nodes = (await listAll<Node>(api, NODES)).filter((node) =>
-    Object.keys({ ...node.status?.capacity, ...node.status?.allocatable }).some(isOurs),
+  let keepsLending = false;
+  for await (const pods of unboundPods(api))
+    keepsLending ||= pods.some(
+      (pod) => !pod.metadata.deletionTimestamp && requestsLentCpu(pod.spec),
+    );
+  const nodes = (await listAll<Node>(api, NODES)).filter(
+    ({ status }) =>
+      keepsLending || Object.keys({ ...status?.capacity, ...status?.allocatable }).some(isOurs),
   );
-  await inParallel(nodes, (node) =>
-    ignoreMissing(
-      api.patch(
-        NODES,
-        keyOf(node),
-        'merge',
-        {
-          status: {
-            capacity: nullsFor(node.status?.capacity),
-            allocatable: nullsFor(node.status?.allocatable),
-          },
-        },
-        { subresource: 'status' },
-      ),
-    ),
-  );
-  log.info('extended resources removed', { nodes: nodes.length });
+  await inParallel(nodes, (node) => {
+    const cpuMillis = amountOf(resourcesFromKube(node.status?.allocatable), 'cpus');
+    const lent = keepsLending && { [REVOCABLE_CPU]: String(cpuMillis) };
+    const status = {
+      capacity: { ...nullsFor(node.status?.capacity), ...lent },
+      allocatable: { ...nullsFor(node.status?.allocatable), ...lent },
+    };
+    return ignoreMissing(
+      api.patch(NODES, keyOf(node), 'merge', { status }, { subresource: 'status' }),
+    );
+  });
+  const outcome = keepsLending
+    ? `${REVOCABLE_CPU} stays for waiting Pods`
+    : 'extended resources removed';
+  log.info(outcome, { nodes: nodes.length });
   return nodes.length;
 }
 
