@@ -17,6 +17,7 @@ export const partOf = (name: string, minCount: number, cpus = 1): GuestGangPart 
 export const gangFacts = (pods: readonly GuestPod[]): GuestGangFacts => ({
   members: membersAmong(pods),
   incompleteSinceMs: undefined,
+  wouldLetStart: () => true,
   preempted: undefined,
   promised: 0,
   vacated: [],

@@ -16,6 +16,8 @@ import type { GuestPod, Members } from './rules/members.ts';
 
 /** How long a part of a gang may run while members wait, unless the Pods name a time-out. */
 export const INCOMPLETE_MS = 60_000;
+/** Replaces `INCOMPLETE_MS` while a stop would let nothing start. A drained node may come back. */
+export const UNCONTESTED_MS = 1_800_000;
 /** How long a new leader tries to start the waiting members before it evicts the others. */
 const NEW_LEADER_MS = 15_000;
 /** How long the evictions are tried. A gang is stopped only once until it is whole or gone. */
@@ -26,6 +28,10 @@ export const LATER_PART_MS = 1_800_000;
 export interface GuestGangFacts {
   readonly members: Members;
   readonly incompleteSinceMs: number | undefined;
+  /** When the present shortage has timed out, if it has. A stop that has begun goes on. */
+  readonly timedOutAtMs?: number | undefined;
+  /** Whether the eviction of these members would let other work start, or the whole gang. */
+  readonly wouldLetStart: (placed: readonly GuestPod[]) => boolean;
   readonly preempted: readonly Preempted[] | undefined;
   /** The number of members without a released Pod whose room is held or being made. */
   readonly promised: number;
@@ -63,6 +69,8 @@ interface Incomplete {
   readonly loss: Preempted | undefined;
   readonly sinceMs: number;
   readonly untilMs: number;
+  /** True if `untilMs` moves closer once the eviction would let something start. */
+  readonly isExtended: boolean;
   /** The members to evict at `untilMs`. Empty if any of them is protected. */
   readonly victims: readonly GuestPod[];
   readonly isStopping: boolean;
@@ -136,8 +144,7 @@ function decideStarted(facts: GuestGangFacts, plan: GuestGangPlan): GuestGangPla
   const isAnyWaiting = countLacking(plan, [...staying, ...gated]) < lacking;
   const loss = decideGangLoss(facts.preempted, staying.map(taskViewOf));
   if (isCovered || !(isAnyWaiting || loss)) return { ...plan, unbound };
-  const { timeoutMs = INCOMPLETE_MS } = plan.head.guest.gang ?? {};
-  return { ...plan, unbound, incomplete: decideIncomplete(facts, placed, { timeoutMs, loss }) };
+  return { ...plan, unbound, incomplete: decideIncomplete(facts, plan, { placed, loss }) };
 }
 
 /** True if no member is protected, and the budgets allow the eviction of all. */
@@ -152,14 +159,20 @@ export const mayEvictAll = (
 
 function decideIncomplete(
   facts: GuestGangFacts,
-  placed: readonly GuestPod[],
-  { timeoutMs, loss }: Pick<Incomplete, 'loss'> & { readonly timeoutMs: number },
+  plan: GuestGangPlan,
+  { placed, loss }: Pick<Incomplete, 'loss'> & { readonly placed: readonly GuestPod[] },
 ): Incomplete {
-  const { nowMs, incompleteSinceMs: sinceMs = nowMs } = facts;
+  const { nowMs, leadsSinceMs, timedOutAtMs, incompleteSinceMs: sinceMs = nowMs } = facts;
+  const { timeoutMs } = plan.head.guest.gang ?? {};
+  const isExtended =
+    (loss ?? timeoutMs ?? timedOutAtMs) === undefined && !facts.wouldLetStart(placed);
+  const dueMs = sinceMs + (isExtended ? UNCONTESTED_MS : (timeoutMs ?? INCOMPLETE_MS));
+  // Work that begins to wait after ten minutes ends the time-out then, and not in the past.
   const untilMs = loss
-    ? Math.max(sinceMs, parseTime(loss.at), facts.leadsSinceMs)
-    : Math.max(sinceMs + timeoutMs, facts.leadsSinceMs + NEW_LEADER_MS);
+    ? Math.max(sinceMs, parseTime(loss.at), leadsSinceMs)
+    : (timedOutAtMs ?? Math.max(dueMs, leadsSinceMs + NEW_LEADER_MS, nowMs));
   const victims =
     mayEvictAll(placed, facts.budgets()) && nowMs < untilMs + STOPPING_MS ? placed : [];
-  return { loss, sinceMs, untilMs, victims, isStopping: victims.length > 0 && nowMs >= untilMs };
+  const isStopping = victims.length > 0 && nowMs >= untilMs;
+  return { loss, sinceMs, untilMs, isExtended, victims, isStopping };
 }

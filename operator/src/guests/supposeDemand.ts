@@ -55,6 +55,7 @@ const WITHOUT_HISTORY = {
   vacated: [],
   gathering: undefined,
   incompleteSinceMs: undefined,
+  wouldLetStart: () => false,
   preempted: undefined,
   leadsSinceMs: 0,
   victims: () => new Set<never>(),

@@ -255,6 +255,7 @@ const EVICTIONS: readonly Eviction[] = [
       world.quota('batch', { limits: { cpus: 2 }, force: true });
       await world.pass(2);
       for (const pod of old.running.slice(0, 1)) old.deletePod(pod);
+      world.run(Deployment, 'web/rival', 1, { cpus: 2 });
     },
   },
   {

@@ -375,13 +375,15 @@ describe('gangs', () => {
     expect([train.created, rival.gated.length]).toEqual([10, 6]);
   });
 
-  test('if the room of the rest is gone for 60 s, the released members are evicted together', async () => {
+  test('if the room of the rest is gone for 60 s while other work waits, the released members are evicted together', async () => {
     const { world, train } = await tornGang();
     const [member] = train.running;
     world.apply({ kind: 'foreignPod', name: 'intruder', cpus: 6, node: 'node-1' });
+    const rival = world.run(Deployment, 'web/rival', 1);
     world.startOperator();
     await world.until(() => train.running.length < 4, 85);
     await world.until(() => train.gated.length === 10, 2);
+    rival.remove();
     await world.untilEvent(() => member, /Gang\w+: /);
     world.apply({ kind: 'delete', of: 'pod', name: 'intruder' });
     await world.until(() => train.running.length === 10, 60);

@@ -17,6 +17,7 @@ test('an incomplete gang loses no member while a budget protects one', async () 
   world.quota('batch', { limits: { cpus: 3 }, force: true });
   await world.pass(2);
   for (const pod of train.running.slice(0, 1)) train.deletePod(pod);
+  world.run(Deployment, 'web/rival', 1, { cpus: 2 });
   await world.pass(200);
   expect([train.created, train.running.length]).toEqual([5, 3]);
   expect(world.events(train.gated[0])).toMatch(/GangIncomplete: .*not evicted/);
@@ -35,7 +36,8 @@ test('a production member is not evicted together with a preemptible one', async
 test('a gang gives up its room while a released member finds no node, and runs once it does', async () => {
   const world = await GuestWorld.start({ nodes: [3] });
   world.scheduler.isPaused = true;
-  const train = world.run(Deployment, 'batch/train', 3, memberOf(3));
+  const annotations = { ...memberOf(3).annotations, 'mezzo.dev/gang-timeout-seconds': '60' };
+  const train = world.run(Deployment, 'batch/train', 3, { annotations });
   await world.until(() => train.pods.length === 3 && train.gated.length === 0, 15);
   const intruder = await world.deploy('web/intruder', 1, { podSpec: { nodeName: 'node-1' } });
   world.scheduler.isPaused = false;

@@ -188,11 +188,15 @@ export const FIXED_TIMES: readonly TimeSection[] = [
   {
     title: 'Gangs',
     introduction:
-      "These apply to the [gangs](../concepts/gangs.md) of other controllers. `mezzo.dev/gang-timeout-seconds` replaces the first four.\nMezzo's own jobs have the field `gang.timeoutSeconds`.",
+      "These apply to the [gangs](../concepts/gangs.md) of other controllers. `mezzo.dev/gang-timeout-seconds` replaces the first five.\nMezzo's own jobs have the field `gang.timeoutSeconds`.",
     rows: [
       [
         decideGuestGang.INCOMPLETE_MS,
         'If a gang is only partly scheduled for this long, Mezzo evicts the scheduled Pods and queues the whole gang again.',
+      ],
+      [
+        decideGuestGang.UNCONTESTED_MS,
+        'The same timeout, while the eviction would let neither other work nor the whole gang start.',
       ],
       [
         gangSchema.DEFAULT_GANG_TIMEOUT_SECONDS * SECOND_MS,

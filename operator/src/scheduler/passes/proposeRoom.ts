@@ -1,9 +1,12 @@
+import { batchesOf } from '../../../../common/model/gang.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
-import type { TaskGroup } from '../../../../common/model/job.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { type Decision, decidePreemption } from '../../placement/preemption/decidePreemption.ts';
+import type { Wanted } from '../../placement/preemption/draftRoom.ts';
 import { hasVictims } from '../../placement/preemption/hasVictims.ts';
 import { expectEnd } from '../../placement/preemption/state.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { membersOf } from './gangs.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 import { MAX_GROUP_VISITS } from './planRoom.ts';
@@ -14,10 +17,40 @@ import { searchWithYielding } from './yieldingHolds.ts';
 export function hasRoomForGang(tools: PlanTools, group: TaskGroup): boolean {
   const { minCount: tasks = 1 } = group.gang ?? {};
   const state = gatherPreemption(tools, { group, tasks });
-  releaseOwnParts(state, group, tasks);
+  return findsFreeRoom(tools, state, group, { tasks, whole: { ...group.gang, members: [] } });
+}
+
+/** Whether the first task, or all that its gang lacks, would find room once `stopped` have ended. */
+export function hasRoomFor(
+  tools: PlanTools,
+  waiting: readonly PendingTask[],
+  stopped: readonly TaskView[],
+): boolean {
+  const [{ group }, state] = [waiting[0] as PendingTask, gatherPreemption(tools)];
+  expectEnds(state, stopped);
+  const members = membersOf(state, group);
+  const tasks = Math.max(1, (group.gang?.minCount ?? 0) - members.length);
+  const whole = group.gang && {
+    ...group.gang,
+    members,
+    batches: batchesOf(waiting.slice(0, tasks)),
+  };
+  return waiting.length >= tasks && findsFreeRoom(tools, state, group, { tasks, whole });
+}
+
+function findsFreeRoom(tools: PlanTools, state: GatheredState, group: TaskGroup, wanted: Wanted) {
+  releaseOwnParts(state, group, wanted.tasks);
   const { kept } = splitGatherers(tools, state, group);
-  const wanted = { tasks, whole: { ...group.gang, members: [] }, stopsNothing: true };
-  return state.gathered.beside(kept, () => decidePreemption(state, group, wanted)).plans.length > 0;
+  const search = () => decidePreemption(state, group, { ...wanted, stopsNothing: true });
+  return state.gathered.beside(kept, search).plans.length > 0;
+}
+
+function expectEnds(state: GatheredState, stopped: readonly TaskView[]): void {
+  for (const { agent, key } of stopped) {
+    // The index may have read a newer version of the task since it was chosen.
+    const task = state.forecast.tasksOn(agent).find((each) => each.key === key);
+    if (task !== undefined) expectEnd(state, task);
+  }
 }
 
 /**
@@ -51,11 +84,7 @@ export function proposeRoom(
   const { found, yielding } = searchWithYielding(tools, { imagined }, (state, displaces) => {
     const { forecast } = state;
     releaseOwnParts(state, group, imagined.tasks);
-    for (const { agent, key } of stopped) {
-      // The index may have read a newer version of the task since it was chosen.
-      const task = forecast.tasksOn(agent).find((each) => each.key === key);
-      if (task !== undefined) expectEnd(state, task);
-    }
+    expectEnds(state, stopped);
     for (const start of [...started, ...besides.map((agent) => ({ group, agent }))]) {
       const agent = forecast.agents.get(start.agent);
       if (agent !== undefined) forecast.place(start.group, agent);

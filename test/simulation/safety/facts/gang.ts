@@ -1,10 +1,10 @@
 import { DISRUPTION_BUDGETS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { POD_SETS, type PodSetObject } from '../../../../common/schema/mezzoKinds.ts';
+import { POD_SETS, type PodSetObject, QUOTAS } from '../../../../common/schema/mezzoKinds.ts';
 import type { BudgetObject } from '../../untidy/disruptionController.ts';
-import { sum } from './amounts.ts';
+import { copiesIn, sum } from './amounts.ts';
 import { countFinished } from './demand.ts';
-import type { Facts } from './facts.ts';
+import { type Facts, isOpen } from './facts.ts';
 import {
   instanceOf,
   isActive,
@@ -81,6 +81,30 @@ const roomMadeUntilMs = ({ api, nowMs }: Facts, { metadata }: Pod): readonly num
     .flatMap(({ status }) => status?.preemptions ?? [])
     .map(({ finishedAt }) => nowMs + (finishedAt ? Date.parse(finishedAt) - api.clock.nowMs() : 0));
 
+/** Mezzo notices within this time that a Pod waits for the capacity of an incomplete gang. */
+const NOTICE_MS = 15_000;
+
+/**
+ * Returns the default time-out of a gang of guests: 60 s if a single Pod without rules or quotas waits
+ * and fits in the place of a member, and else at most 30 minutes.
+ */
+function defaultSeconds(facts: Facts, members: readonly PodRecord[]): number {
+  const isPlain = ({ pod, kind, tier }: PodRecord): boolean =>
+    kind === 'guest' &&
+    tier !== 'revocable' &&
+    !(writtenGangSize(pod) ?? facts.gangOwners.membershipOf(pod) ?? settingOf(pod, 'pools')) &&
+    !(pod.spec.nodeSelector ?? pod.spec.affinity ?? pod.spec.volumes);
+  const couldStart = (waiter: PodRecord): boolean =>
+    waiter.node === '' &&
+    waiter.endedMs === undefined &&
+    facts.hasHad(NOTICE_MS, waiter.createdMs) &&
+    isPlain(waiter) &&
+    members.some(
+      ({ node, amounts }) => isOpen(facts.node(node)) && copiesIn(amounts, waiter.amounts) > 0,
+    );
+  return [...facts.api.all(QUOTAS)].length === 0 && facts.pods.some(couldStart) ? 60 : 1800;
+}
+
 /** Returns the gang that a Pod belongs to, if any. The Pods in `stopping` count as members. */
 export function readGang(
   facts: Facts,
@@ -127,7 +151,8 @@ export function readGang(
           .filter(({ stopped }) => stopped !== undefined && !isOperator(stopped.by))
           .map(goneMs),
       ),
-      timeoutMs: 1000 * Number(settingOf(pod, 'gang-timeout-seconds') ?? 60),
+      timeoutMs:
+        1000 * Number(settingOf(pod, 'gang-timeout-seconds') ?? defaultSeconds(facts, members)),
       topologyKey: topologyKeyOf(pod),
     };
   const { timeoutSeconds = 300, topologyKey } = job.spec.gang ?? {};
