@@ -256,7 +256,7 @@ export const isInfrastructure = (pod: PodOutline): boolean =>
 export const isCritical = ({ spec }: PodOutline): boolean =>
   spec.priorityClassName?.startsWith('system-') === true;
 
-/** True for a Pod that its node or the cluster needs. Mezzo never preempts it. */
+/** True for a Pod that its node or the cluster needs. Its default tier is production. */
 export const isSystemPod = (pod: PodOutline): boolean => isInfrastructure(pod) || isCritical(pod);
 
 /** The value of `protectedBy` for a step that an eviction would fail. No budget can have this name. */

@@ -60,7 +60,7 @@ test.each<[string, Written, readonly RegExp[]]>([
   ['it was labelled after its admission', { namespace: MANAGED, pod: pod(REVOCABLE, {}, admitted('preemptible')) }, [/^Mezzo has admitted the Pod in tier preemptible/]],
   ['its template names a node', { namespace: MANAGED, owner: owner('Job', {}, template(REVOCABLE, { nodeName: 'a' })), pod: pod(REVOCABLE) }, [/^the Pod sets spec.nodeName.*; use a nodeSelector/]],
   ['it belongs to a DaemonSet', { namespace: MANAGED, pod: pod(REVOCABLE, GATED, {}, 'DaemonSet/logs') }, [/^Mezzo never evicts the Pods of a DaemonSet/]],
-  ['it has a system priority', { namespace: MANAGED, pod: pod(REVOCABLE, { priorityClassName: 'system-node-critical' }) }, [/^Mezzo never evicts Pods of the PriorityClass system-node-critical/]],
+  ['it has a system priority', { namespace: MANAGED, pod: pod(REVOCABLE, { priorityClassName: 'system-node-critical' }) }, [/^Mezzo reads only the role of Pods of the PriorityClass system-node-critical/]],
   ['its value is misspelt', { namespace: MANAGED, pod: pod({ 'mezzo.dev/tier': 'revokable' }) }, [/^mezzo.dev\/tier is `revokable`, but must be one of/]],
   ['its key is misspelt', { namespace: PLAIN, pod: pod({ 'mezzo.dev/teir': 'revocable' }) }, [/^mezzo.dev\/teir is no setting, but mezzo.dev\/tier is/]],
   ['its domain is wrong, which the gate does not see', { namespace: MANAGED, pod: pod({ 'mezzo.io/tier': 'revocable' }, GATED) }, [/^mezzo.io\/tier is no setting/]],

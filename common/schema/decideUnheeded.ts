@@ -268,7 +268,7 @@ const OUT_OF_REACH: readonly Reach[] = [
   {
     holds: ({ pod }) => isCritical(pod),
     says: ({ spec }) => [
-      `Mezzo never evicts Pods of the PriorityClass ${spec.priorityClassName}, and reads only their role`,
+      `Mezzo reads only the role of Pods of the PriorityClass ${spec.priorityClassName}`,
       'remove the label, or use another priorityClassName',
     ],
   },

@@ -1,4 +1,4 @@
-import { type Guest, isSystemPod, NAMESPACE_TIER } from '../model/guest.ts';
+import { type Guest, isInfrastructure, isSystemPod, NAMESPACE_TIER } from '../model/guest.ts';
 import { controllerOf } from './guestOwner.ts';
 import type { Pod } from './kubeObjects.ts';
 import type { RoleObject } from './mezzoKinds.ts';
@@ -52,7 +52,9 @@ export function evictability(
   tier: Guest['tier'],
   facts: TierFacts,
 ): Pick<Guest, 'isEvictable' | 'isProtected'> {
-  if (!mayEvict(pod, tier, facts) || isSystemPod(pod)) return { isEvictable: false };
+  // Where the Role forbids production, a class does not protect a Pod from other roles either.
+  const isNeeded = tier === 'production' ? isSystemPod(pod) : isInfrastructure(pod);
+  if (!mayEvict(pod, tier, facts) || isNeeded) return { isEvictable: false };
   // Lent CPU must come back, also if the Pod has dropped the label of its tier since its release.
   return tier !== 'revocable' && isProtectedStateful(pod, facts.protectsStateful === true)
     ? { isEvictable: false, isProtected: true }

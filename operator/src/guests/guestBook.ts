@@ -2,7 +2,7 @@ import {
   ADMITTED_AS,
   GUEST_SETTING,
   type Guest,
-  isSystemPod,
+  isInfrastructure,
   NAMESPACE_ADMIT,
   NAMESPACE_ADMIT_SINCE,
   NAMESPACE_PROTECT_STATEFUL,
@@ -218,7 +218,7 @@ function withProtection(world: Sources, pod: Pod): Pod {
 
 function protectionOf(world: Sources, pod: Pod): string | undefined {
   const { guest, metadata } = pod;
-  if (guest !== undefined && (guest.hasOwnNode || hasOtherScheduler(pod) || isSystemPod(pod)))
+  if (guest !== undefined && (guest.hasOwnNode || hasOtherScheduler(pod) || isInfrastructure(pod)))
     return 'its template';
   if (guest && isProtectedStateful(pod, namespaceSettingsOf(world, pod).protectsStateful))
     return NAMESPACE_PROTECT_STATEFUL;

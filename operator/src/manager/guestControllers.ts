@@ -86,6 +86,7 @@ export function guestControllers(
       preemption,
       consumption,
       missed,
+      daemons: unplaced.daemons,
       deadlines,
       workloads: podSets,
       preempting: () => workloads.preempting(),

@@ -217,6 +217,16 @@ test.each(['own-pods', 'own-pods-lower'])(
   },
 );
 
+test('a Pod with a system class may not name its node in a managed namespace', async () => {
+  const spec = { priorityClassName: 'system-node-critical', nodeName: 'node-1' };
+  await eventually(async () =>
+    expect(await verdict(tryCreate({ spec }))).toMatch(/the kubelet would evict/),
+  );
+  expect(await verdict(tryCreate({ namespace: 'plain', spec }))).toBe(ALLOWED);
+  expect(await verdict(tryCreate({ spec: { nodeName: 'node-1' } }))).toBe(ALLOWED);
+  expect(await verdict(tryExempt({ spec }))).toBe(ALLOWED);
+});
+
 describe('the admission policies', () => {
   /** Policies come into effect one by one, and read the Pods for evictions from a cache. */
   const check = async (state: State, expected: string, act: (pod: Pod) => Promise<unknown>) => {
@@ -670,6 +680,8 @@ function gateSuite(install: Install): void {
       before.items.length,
     );
     await isNewPodGated(false);
+    const { spec } = await tryCreate(borrower(QUARTER));
+    expect(JSON.stringify(spec)).not.toContain('mezzo.dev/revocable-cpu');
   });
 }
 

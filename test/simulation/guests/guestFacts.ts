@@ -50,10 +50,12 @@ export const isAboveLimits = (pod: Pod): boolean =>
   pod.metadata.ownerReferences?.some(({ kind }) => kind === 'Node') === true ||
   pod.metadata.annotations?.['mezzo.dev/above-limit'] === 'true';
 
-/** Whether the Pod belongs to its node or to the cluster, so that it is never preempted. */
-export const isExempt = ({ metadata, spec }: Pod): boolean =>
-  metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet' || kind === 'Node') === true ||
-  spec.priorityClassName?.startsWith('system-') === true;
+export const isOfNode = ({ metadata }: Pod): boolean =>
+  metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet' || kind === 'Node') === true;
+
+/** Whether the Pod belongs to its node or to the cluster, so that it is production if its Role allows that. */
+export const isExempt = (pod: Pod): boolean =>
+  isOfNode(pod) || pod.spec.priorityClassName?.startsWith('system-') === true;
 
 export const isInAdmittedNamespace = (api: FakeApiServer, { metadata }: Pod): boolean =>
   api.peek(NAMESPACES, { name: metadata.namespace ?? '' })?.metadata.labels?.['mezzo.dev/admit'] ===

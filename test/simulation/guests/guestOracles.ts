@@ -22,6 +22,7 @@ import {
   isExempt,
   isGated,
   isInAdmittedNamespace,
+  isOfNode,
   isProtectedDatabase,
   isRelease,
   isReleased,
@@ -84,7 +85,8 @@ function isProtected(books: Books, pod: Pod): boolean {
   if (isProtectedDatabase(facts.api, pod)) return true;
   if (passesLimit(books, pod)) return false;
   return (
-    isExempt(pod) ||
+    isOfNode(pod) ||
+    (isExempt(pod) && facts.recordOf(pod)?.tier === 'production') ||
     !(isReleased(pod) || isInAdmittedNamespace(facts.api, pod)) ||
     (pod.metadata.ownerReferences === undefined &&
       pod.metadata.labels?.['mezzo.dev/tier'] === undefined)

@@ -10,11 +10,10 @@ import { isOnlyCounted } from './isOnlyCounted.ts';
  * Whether kube-scheduler could give the Pod no room that Mezzo divides: it fits no empty node, or only
  * in place of lower Pods that are pause Pods, counted Pods of negative priority, or have no role.
  * A node that is not ready has no such room, unless another role waits. A DaemonSet's Pod has its
- * node, and a critical Pod may preempt.
+ * node.
  */
 export function needsNoGate(api: FakeApiServer, pod: Pod): boolean {
-  const isCritical = pod.spec.priorityClassName?.startsWith('system-');
-  if (isCritical || (isOfDaemonSet(pod) && pod.spec.affinity?.nodeAffinity)) return true;
+  if (isOfDaemonSet(pod) && pod.spec.affinity?.nodeAffinity) return true;
   const nodes: readonly Node[] = [...api.all(NODES)];
   const live = ([...api.all(PODS)] as Pod[]).filter((other) => !isTerminal(other));
   const hasRival = live.some(

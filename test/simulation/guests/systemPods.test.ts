@@ -201,26 +201,114 @@ describe('a DaemonSet', () => {
   });
 });
 
-describe.each<[string, (world: GuestWorld, plan: GuestPlan) => DaemonSet | Deployment]>([
-  ['DaemonSet', (world, plan) => daemonOn(world, 'node-1', plan)],
-  ['Deployment', (world, plan) => world.run(Deployment, 'web/dns', 1, plan)],
-])("a critical %s, beside a node that is full of another team's production", (_name, run) => {
+const HIGH = { priorityClassName: 'high', priority: 1000 };
+const dns = (world: GuestWorld, plan: GuestPlan) => world.run(Deployment, 'web/dns', 1, plan);
+const logsOnNode = (world: GuestWorld, plan: GuestPlan) => daemonOn(world, 'node-1', plan);
+
+describe.each<[string, object, (world: GuestWorld, plan: GuestPlan) => DaemonSet | Deployment]>([
+  ['a critical DaemonSet', CRITICAL, logsOnNode],
+  ['a DaemonSet of a high class', HIGH, logsOnNode],
+  ['a critical Deployment', CRITICAL, dns],
+])("%s, beside a node that is full of another team's production", (_name, podSpec, run) => {
   async function start(cpus: number) {
     const world = await GuestWorld.start({ nodes: [4], limits: { web: 2 } });
     const other = await world.deploy('batch/other', 4, { tier: 'production' });
-    return { world, other, critical: run(world, { cpus, podSpec: CRITICAL }) };
+    return { world, other, high: run(world, { cpus, podSpec }) };
   }
 
-  test('gets onto that node within its limit', async () => {
-    const { world, other, critical } = await start(2);
-    await world.until(() => critical.running.length === 1, 45);
-    expect(other.running).toHaveLength(2);
+  test('evicts nothing, does not blame its limit, and gets the capacity that becomes free', async () => {
+    const { world, other, high } = await start(2);
+    await world.pass(60);
+    expect([other.running.length, other.created, high.gated.length]).toEqual([4, 4, 1]);
+    expect(world.events(high.gated[0])).toMatch(/node/);
+    expect(world.events(high.gated[0])).not.toMatch(/limit/);
+    other.scale(2);
+    await world.until(() => high.running.length === 1, 45);
+    expect(other.created).toBe(4);
   });
 
   test('evicts nothing above its limit, and says why it waits', async () => {
-    const { world, other, critical } = await start(3);
+    const { world, other, high } = await start(3);
     await world.pass(60);
-    expect([other.running.length, other.created, critical.created]).toEqual([4, 4, 1]);
-    expect(world.events(critical.gated[0])).toMatch(/limit of role `web` is 2.*raise the Quota/);
+    expect([other.running.length, other.created, high.created]).toEqual([4, 4, 1]);
+    expect(world.events(high.gated[0])).toMatch(/limit of role `web` is 2.*raise the Quota/);
+  });
+});
+
+describe('a critical DaemonSet', () => {
+  test("gets its node bit by bit from another role's backlog, also under a new leader", async () => {
+    const world = await GuestWorld.start({ nodes: [3] });
+    const backlog = world.run(BatchJob, 'batch/backlog', 20);
+    await world.until(() => backlog.running.length === 3);
+    const logs = logsOnNode(world, { cpus: 2, podSpec: CRITICAL });
+    await world.pass(2);
+    for (const count of [2, 1]) {
+      for (const pod of backlog.running.slice(0, 1)) backlog.deletePod(pod);
+      await world.pass(10);
+      expect(backlog.running).toHaveLength(count);
+      world.replaceLeader();
+    }
+    await world.until(() => logs.running.length === 1, 30);
+    expect(world.scheduler.victims).toEqual([]);
+  });
+
+  test('and a second one do not both count on the last free CPU', async () => {
+    const world = await GuestWorld.start({ nodes: [2] });
+    await world.deploy('batch/other', 1);
+    const both = ['a', 'b'].map((name) => daemonOn(world, 'node-1', { podSpec: CRITICAL }, name));
+    await world.pass(30);
+    expect([both.flatMap(({ running }) => running).length, world.scheduler.victims]).toEqual([
+      1,
+      [],
+    ]);
+  });
+
+  test("does not take the host port of another role's Pod", async () => {
+    const world = await GuestWorld.start({ nodes: [4] });
+    const ports = [{ containerPort: 80, hostPort: 80 }];
+    const containers = [{ name: 'a', image: 'a', ports, resources: { requests: { cpu: '1' } } }];
+    const other = await world.deploy('batch/other', 1, { podSpec: { containers } });
+    const logs = logsOnNode(world, { podSpec: { ...CRITICAL, containers } });
+    await world.pass(30);
+    expect([other.created, logs.gated.length]).toEqual([1, 1]);
+    other.remove();
+    await world.until(() => logs.running.length === 1, 15);
+  });
+
+  test('still takes the capacity of a Pod of its own role that ranks below all others', async () => {
+    const world = await GuestWorld.start({ nodes: [2] });
+    const other = await world.deploy('batch/other', 1, { podSpec: HIGH });
+    await world.deploy('web/shop', 1);
+    const logs = logsOnNode(world, { podSpec: CRITICAL });
+    await world.until(() => logs.running.length === 1, 45);
+    expect(other.created).toBe(1);
+  });
+});
+
+describe('a Deployment with a class', () => {
+  test('empties no node on which it would fit only without the DaemonSets', async () => {
+    const world = await GuestWorld.start({ nodes: [4] });
+    const logs = logsOnNode(world, {});
+    const other = await world.deploy('batch/other', 3, { tier: 'production' });
+    dns(world, { cpus: 4, podSpec: HIGH });
+    await world.pass(60);
+    expect([other.created, logs.created]).toEqual([3, 1]);
+  });
+
+  test("preempts another role's spare Pods as production, and not by its class", async () => {
+    const world = await GuestWorld.start({ nodes: [4] });
+    const other = await world.deploy('batch/other', 4);
+    const critical = dns(world, { podSpec: CRITICAL });
+    await world.until(() => critical.running.length === 1, 45);
+    expect([other.running.length, world.scheduler.victims]).toEqual([3, []]);
+  });
+
+  test('is preempted like any other if its Role forbids production', async () => {
+    const roles = { web: { tiers: ['preemptible' as const] }, batch: {} };
+    const world = await GuestWorld.start({ nodes: [4], roles });
+    const critical = await world.deploy('web/workers', 4, { podSpec: CRITICAL });
+    const other = world.run(Deployment, 'batch/other', 1, { tier: 'production' });
+    await world.until(() => other.running.length === 1, 45);
+    expect(critical.running).toHaveLength(3);
   });
 });

@@ -2,7 +2,11 @@ import { keyOf } from '../../../../common/model/keys.ts';
 import { ignoring } from '../../../../common/ports/kubeApi.ts';
 import { daemonNodeOf } from '../../../../common/schema/guestOwner.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
+import { nodeCapacity } from '../../capacity/agents.ts';
+import { occupiedAgentOf } from '../../capacity/ledger.ts';
+import { CachedCluster, seenNodeOf } from '../../placement/gather/seenCluster.ts';
 import { type Controller, isSpecChange, type Watch, watch } from '../../runtime/controller.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
@@ -17,9 +21,11 @@ import type { GuestPod } from '../rules/members.ts';
 import { needsOf, releasedPod } from '../rules/needs.ts';
 import { type DaemonQuota, slotOf, withoutDaemons } from './daemonQuota.ts';
 import { type DaemonStep, decideDaemons } from './decideDaemons.ts';
+import { wouldPreemptOtherRole } from './wouldPreempt.ts';
 
 interface Options extends GuestTools, RoleTaskSources {
   readonly daemons: DaemonQuota;
+  readonly coming: () => readonly Pod[];
   readonly consumption: () => Consumption;
 }
 
@@ -37,7 +43,7 @@ const uidOf = ({ pod }: TaskView): string => pod.metadata.uid ?? '';
 
 /**
  * Admits the Pods of DaemonSets as far as their limits allow, whatever the state of their nodes.
- * Does not: make room on a node. `DaemonBook` keeps the next free room, and kube-scheduler may preempt.
+ * Does not: make room on a node. `DaemonBook` keeps the next free room.
  */
 export class DaemonController implements Controller {
   readonly name = 'daemons';
@@ -62,6 +68,8 @@ export class DaemonController implements Controller {
     const waiting = daemons.waiting();
     if (waiting.length === 0) return { kind: 'awaitChange', restMs: REST_MS };
     const steps = this.#decide(waiting);
+    const roomless = steps.filter(({ kind }) => kind === 'awaitRoom');
+    daemons.awaitingRoom = new Set(roomless.map(({ task }) => uidOf(task)));
     // A Pod gets its promise before it is admitted, so that no other start takes the quota meanwhile.
     for (const { task, kind } of steps) daemons.promise(task, kind !== 'wait');
     await tryEach(steps, (step) => this.#apply(step), WRITES_AT_ONCE);
@@ -85,10 +93,25 @@ export class DaemonController implements Controller {
       others,
       promised: [...daemons.admitted(), ...replaced.values()],
       consumption: { use, ledger: withoutDaemons(ledger) },
+      wouldPreempt: (task, admitted) => this.#wouldPreempt(task, admitted),
       tasksOf(role) {
         const tasks = tasksOf(role);
         return { ...tasks, evictable: tasks.evictable.filter((task) => !stateOf(task)) };
       },
+    });
+  }
+
+  #wouldPreempt(task: TaskView, admitted: readonly TaskView[]): boolean {
+    const { world, coming } = this.#options;
+    const node = world.nodes.get({ name: task.agent });
+    if (node === undefined) return false;
+    const pods = [...world.pods.byIndex('node', task.agent), ...coming()];
+    return wouldPreemptOtherRole(task, {
+      node: seenNodeOf(node),
+      capacity: nodeCapacity(node),
+      pods: pods.filter((pod) => occupiedAgentOf(pod) === task.agent),
+      admitted: admitted.flatMap(({ pod, agent }) => (agent === task.agent ? pod : [])),
+      cluster: new CachedCluster(world, coming),
     });
   }
 

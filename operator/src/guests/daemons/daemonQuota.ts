@@ -35,6 +35,8 @@ const onItsNode = (pod: Pod): TaskView => ({
 
 /** The quota that is promised to unbound Pods of DaemonSets, and to the replacements of Pods that have just ended. */
 export class DaemonQuota {
+  /** The uids of the gated Pods that have their quota, and wait for room on their nodes. */
+  awaitingRoom: ReadonlySet<string | undefined> = new Set();
   readonly #options: DaemonQuotaOptions;
   /** By slot. */
   readonly #vacancies = new Map<string, TaskView>();

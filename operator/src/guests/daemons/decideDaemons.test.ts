@@ -42,6 +42,6 @@ test.each<Row>([
 ])('under a limit of 2 CPUs, if $when: $steps', ({ heirs = [], others, promised = [], steps, ...lists }) => {
   const role = { leaving: [], spare: [], evictable: [], needed: [], ...lists };
   const consumption = limitedTo(2, [...role.leaving, ...role.spare, ...role.needed]);
-  const decided = decideDaemons({ heirs, others, promised, consumption, tasksOf: () => role });
+  const decided = decideDaemons({ heirs, others, promised, consumption, tasksOf: () => role, wouldPreempt: () => false });
   expect(decided.map(({ kind, task, victims = [] }) => `${kind} ${namesOf([task, ...victims])}`).join(', ')).toBe(steps);
 });

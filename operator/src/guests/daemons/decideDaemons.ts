@@ -17,15 +17,19 @@ interface Facts {
   /** Without any promise to DaemonSets. */
   readonly consumption: Consumption;
   readonly tasksOf: (role: string) => RoleTasks;
+  /** Whether kube-scheduler could preempt another role's Pod for a task, beside the admitted ones. */
+  readonly wouldPreempt: (task: TaskView, admitted: readonly TaskView[]) => boolean;
 }
 
 /**
  * - `admit`: the Pod fits the limits.
+ * - `awaitRoom`: it fits them too, but its PriorityClass would take the room of another role. It keeps
+ *   its gate and its quota, and gets the next room that becomes free on its node.
  * - `promise`: the Pod gets the next quota that becomes free in its role. `victims` are evicted for it.
  * - `wait`: the Pod would not fit even then, so it keeps no quota from others.
  */
 export interface DaemonStep {
-  readonly kind: 'admit' | 'promise' | 'wait';
+  readonly kind: 'admit' | 'awaitRoom' | 'promise' | 'wait';
   readonly task: TaskView;
   readonly victims?: readonly TaskView[];
 }
@@ -39,18 +43,20 @@ const promisedAndOldestFirst = (left: TaskView, right: TaskView): number =>
 const staysForGood = (task: TaskView): boolean =>
   isSystemPod(task.pod) || isService(task.pod) || serviceOf(task) !== undefined;
 
-/** Decides about the gated Pods of DaemonSets. They wait only for quota, and go first in their roles. */
+/** Decides about the gated Pods of DaemonSets. They go first in their roles. */
 export function decideDaemons(facts: Facts): readonly DaemonStep[] {
   const now = new Supposed(facts.consumption);
   for (const task of facts.promised) now.add(task);
   const outlooks = new Map<string, Outlook>();
+  const admitted: TaskView[] = [];
   return [...facts.heirs, ...facts.others.toSorted(promisedAndOldestFirst)].map((task) => {
     const step: DaemonStep = fitsLimits(now, task)
-      ? { kind: 'admit', task }
+      ? { kind: facts.wouldPreempt(task, admitted) ? 'awaitRoom' : 'admit', task }
       : entryOf(outlooks, task.role, () => new Outlook(now, facts.tasksOf(task.role))).stepFor(
           task,
         );
     if (step.kind !== 'wait') now.add(task);
+    if (step.kind === 'admit') admitted.push(task);
     return step;
   });
 }

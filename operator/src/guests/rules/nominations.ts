@@ -6,6 +6,10 @@ import type { GuestPod } from './members.ts';
 export const isSchedulersVictim = (pod: Pod): boolean =>
   disruptionTargetOf(pod)?.reason === 'PreemptionByScheduler';
 
+/** True if the PriorityClass of `pod` lets kube-scheduler preempt `other` for it. */
+export const outranks = ({ spec }: Pod, other: Pod): boolean =>
+  spec.preemptionPolicy !== 'Never' && (spec.priority ?? 0) > (other.spec.priority ?? 0);
+
 /** True for a Pod whose work would be lost for good with an eviction. */
 export const isIrreplaceable = (pod: GuestPod): boolean =>
   controllerOf(pod) === undefined && pod.guest.tier === 'production';

@@ -74,15 +74,16 @@ const FPGA = {
     ],
   },
 };
-const CRITICAL = { spec: { priorityClassName: 'system-cluster-critical' } };
+const CRITICAL = { spec: { priorityClassName: 'system-cluster-critical', priority: 2e9 } };
 
 // biome-ignore format: a table
 test.each<{ when: string; nodes: Node[]; shape?: GuestShape; rival?: string; ground?: string }>([
   { when: 'a node has capacity', nodes: [{}] },
   { when: 'all nodes are full', nodes: [{ pods: TWO }] },
-  { when: 'it is critical', nodes: [{}], shape: CRITICAL, ground: 'critical' },
+  { when: 'it is critical', nodes: [{ pods: TWO }], shape: CRITICAL },
   { when: 'it is too large', nodes: [{}], shape: { cpus: 3 }, ground: 'noNode' },
   { when: 'DaemonSets leave too little', nodes: [{ pods: [daemon('ready')] }], ground: 'noNode' },
+  { when: 'it could preempt their Pods', nodes: [{ pods: [daemon('ready')] }], shape: CRITICAL },
   { when: 'their Pods are being deleted', nodes: [{ pods: [daemon('leaving')] }] },
   { when: 'no node has its label', nodes: [{}], shape: { spec: { nodeSelector: { a: 'b' } } }, ground: 'noNode' },
   { when: 'it lacks a toleration', nodes: [tainted('gpu')], ground: 'noNode' },
@@ -122,7 +123,6 @@ test.each<{ when: string; lines: Candidate[][]; unplaced?: GuestPod[]; canGrow?:
   { when: 'a Pod has suited no node for 10 s', lines: [[LARGE]], released: 'a' },
   { when: 'it has waited less', lines: [[candidate('a', { cpus: 3 }, 9_999)]], released: '' },
   { when: 'placeholders ask for nodes', lines: [[LARGE], [candidate('b', { cpus: 3 }, 300_000)]], canGrow: true, released: 'b' },
-  { when: 'a critical Pod is new', lines: [[candidate('a', CRITICAL, 0)]], released: 'a' },
   { when: 'two Pods wait for the same nodes', lines: [[LARGE, LARGE]], released: 'a' },
   { when: 'a Pod of its PodSet is unplaced', lines: [[LARGE]], unplaced: [unplaced('a')], released: '' },
   { when: 'its role has 9 unplaced Pods', lines: [[LARGE], [ofRole('web', 'b')], [ofRole('x', 'c')]], unplaced: several(9), released: 'a c' },

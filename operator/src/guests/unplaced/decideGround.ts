@@ -1,4 +1,4 @@
-import { isCritical, isInfrastructure } from '../../../../common/model/guest.ts';
+import { isInfrastructure } from '../../../../common/model/guest.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, lazy, memoize } from '../../../../common/model/memo.ts';
 import {
@@ -19,6 +19,7 @@ import { PlacementRules } from '../../placement/podRules/placementRules.ts';
 import type { SeenCluster, SeenNode, SeenPod } from '../../placement/podRules/seen.ts';
 import { seenPodOf } from '../../placement/seenPod.ts';
 import type { GuestPod } from '../rules/members.ts';
+import { outranks } from '../rules/nominations.ts';
 
 /** A node as kube-scheduler sees it, and what Mezzo keeps there. */
 export interface Site {
@@ -45,7 +46,6 @@ export const GROUNDS = {
   noNode: 'no node has its size, labels or taints',
   uncounted: 'no node lists one of its resources, which an extender of kube-scheduler may provide',
   notReady: 'it tolerates a node that is not ready, and can use no other',
-  critical: 'its PriorityClass lets kube-scheduler preempt for it',
   lowerPods:
     'kube-scheduler can preempt pause Pods, or lower Pods that Mezzo does not admit, for it',
 } as const;
@@ -78,7 +78,7 @@ interface Search {
 /** The Jobs of a backlog differ only in their labels, and share one search. */
 function searchKeyOf({ pod, task: { group } }: Candidate): string {
   const { role, service, resources, devices, constraints, placement } = group;
-  const terms = [pod.spec.priority, pod.spec.preemptionPolicy, !controllerOf(pod), isCritical(pod)];
+  const terms = [pod.spec.priority, pod.spec.preemptionPolicy, !controllerOf(pod)];
   return JSON.stringify([
     role,
     service,
@@ -90,7 +90,8 @@ function searchKeyOf({ pod, task: { group } }: Candidate): string {
   ]);
 }
 
-const requestsOf = (pods: readonly Pod[]): Resources => sumOf(pods.map((pod) => podRequests(pod)));
+export const requestsOf = (pods: readonly Pod[]): Resources =>
+  sumOf(pods.map((pod) => podRequests(pod)));
 
 /** Decides whether a Pod waits for something that Mezzo does not govern. It serves one round. */
 export class Grounds {
@@ -114,7 +115,6 @@ export class Grounds {
 
   #search({ pod, task: { group } }: Candidate): Search {
     const { sites, cluster, preemptibleBy } = this.#facts;
-    if (isCritical(pod)) return { kind: 'critical' };
     const asked = subtract(group.resources, group.devices ?? {});
     const isCounted = ([name]: readonly [string, number]): boolean =>
       !name.includes('/') || sites.some(({ capacity }) => name in capacity);
@@ -198,15 +198,24 @@ function mayUse(pod: GuestPod, node: SeenNode): boolean {
   );
 }
 
-/** Whether the Pod could run on the node if that were healthy, and had only its DaemonSets. */
+/**
+ * Whether the Pod could run on the node if that were healthy, and had only the DaemonSets that the
+ * Pod cannot preempt. To fit it in place of the others, kube-scheduler would empty the node.
+ */
 function suits({ node, capacity, pods }: Site, pod: GuestPod, size: Resources): boolean {
   // A Pod that is being deleted would count a second time beside its replacement.
-  const stays = (other: Pod) => isInfrastructure(other) && !other.metadata.deletionTimestamp;
+  const stays = (other: Pod) =>
+    isInfrastructure(other) && !other.metadata.deletionTimestamp && !outranks(pod, other);
   const fitsBeside = (others: readonly Pod[]) => fits(size, subtract(capacity, requestsOf(others)));
   return mayUse(pod, node) && fits(size, capacity) && fitsBeside(pods().filter(stays));
 }
 
-function passesWithout(rules: PlacementRules, { node }: Site, gone: readonly Pod[]): boolean {
+/** Whether the rules about other Pods allow the node once these are gone. */
+export function passesWithout(
+  rules: PlacementRules,
+  { node }: Pick<Site, 'node'>,
+  gone: readonly Pod[],
+): boolean {
   for (const pod of gone) rules.change(seenPodOf(pod), -1);
   const fault = rules.podFault(node.name);
   for (const pod of gone) rules.change(seenPodOf(pod), 1);

@@ -10,7 +10,6 @@ import { type Candidate, type Ground, Grounds } from './decideGround.ts';
 
 /** How long a Pod waits first. A new node may get its labels and devices a little late. */
 export const PATIENCE_MS = {
-  critical: 0,
   lowerPods: 0,
   uncounted: 10_000,
   notReady: 10_000,

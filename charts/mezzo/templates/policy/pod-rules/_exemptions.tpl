@@ -6,6 +6,8 @@
 {{- $isAdmitted := "namespaceObject.metadata.?labels[?'mezzo.dev/admit'].orValue('') == 'true'" -}}
 {{- /* CEL: a Pod that was released because no node suited it would come to suit some, and pass the queue. */ -}}
 {{- $widens := "(oldObject != null && oldObject.spec.?nodeName.orValue('') == '' && oldObject.metadata.?annotations[?'mezzo.dev/admitted-as'].orValue('').contains('\"unplaced\":') && (request.?subResource.orValue('') == 'resize' || object.spec.?tolerations != oldObject.spec.?tolerations))" -}}
+{{- /* CEL: a new Pod skips the gate and kube-scheduler, and has a class for which the kubelet evicts any other Pod. */ -}}
+{{- $forcesNode := printf "(oldObject == null && object.spec.?nodeName.orValue('') != '' && object.spec.?priorityClassName.orValue('').startsWith('system-') && !(%s) && !%s)" (include "mezzo.limits.isMirror" "object") (include "mezzo.guests.isHostDaemon" "object") -}}
 # Keeps users from giving their Pods what exempts a Pod from limits or shares.
 lapses: true
 conditions:
@@ -14,7 +16,7 @@ conditions:
     !{{ include "mezzo.isTask" "object" }} &&
     ({{ include "mezzo.limits.gains" "mezzo.limits.isAllowedAbove" }} ||
     {{ include "mezzo.limits.gains" "mezzo.limits.isOfDaemonSet" }} ||
-    {{ include "mezzo.limits.gains" "mezzo.limits.isMirror" }} || {{ $widens }}) &&
+    {{ include "mezzo.limits.gains" "mezzo.limits.isMirror" }} || {{ $widens }} || {{ $forcesNode }}) &&
     {{ include "mezzo.isInScope" . }}
 variables:
   - name: isManaged
@@ -44,4 +46,8 @@ validations:
       !{{ $widens }} || variables.mayAdmit
     reason: Forbidden
     message: Mezzo has admitted this Pod without a node, so its size and tolerations cannot change until it has one; replace the Pod instead
+  - expression: >-
+      !{{ $forcesNode }} || !variables.isManaged || variables.mayAdmit
+    reason: Forbidden
+    message: the kubelet would evict other roles' Pods for a Pod with a system-* PriorityClass and spec.nodeName; select the node with a nodeSelector, or name another class
 {{- end -}}
