@@ -2,12 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { type AccessReviewer, createAccessReview } from '../../common/access/accessReview.ts';
-import {
-  ListenError,
-  type RunningServer,
-  type ServerOptions,
-  startServer,
-} from '../../common/http/server.ts';
+import { ListenError } from '../../common/http/server.ts';
 import { createKubeApi } from '../../common/kube/createKubeApi.ts';
 import { errorMessage } from '../../common/model/errorMessage.ts';
 import { type CancelTimer, type Clock, repeat } from '../../common/ports/clock.ts';
@@ -36,6 +31,7 @@ import type {
   ReleaseCredentials,
 } from './api/credentials/releaseCredentials.ts';
 import { createGateWebhook } from './api/gateWebhook.ts';
+import { type ListenerOptions, Listeners } from './api/listeners.ts';
 import { journalCommand } from './commands/journal/command.ts';
 import { serveJournal } from './commands/journal/serve.ts';
 import type { CommandTools } from './commands/tools.ts';
@@ -133,13 +129,13 @@ async function run(flags: Flags, log: Logger): Promise<number> {
   };
   const parts = { operator, metrics, kube, clock, log, selfChecks: checked };
   const own = await ownCredentialsOf(flags, { kube, clock, ids, log });
-  const listeners = listenersOf(flags, { ...parts, access: authorizer, journal, own });
-  const servers = await listen(listeners.first, parts);
+  // Scheduling waits for no credential, and each server only for its own.
+  const renewing = own?.start();
+  const listeners = new Listeners({ clock, log });
+  const servers = await listeners.start(
+    listenersOf(flags, { ...parts, access: authorizer, journal, own, listeners }),
+  );
   const stopped = stopRequested();
-  // The probes answer meanwhile, so that the kubelet restarts no replica while the API server is away.
-  const stopRenewing = await Promise.race([own?.start(), stopped]);
-  if (stopRenewing === 0) return 0;
-  servers.push(...(await listen(listeners.withOwnTls, parts)));
   const selfChecks = await startSelfChecks(flags, parts);
   log.info('operator started', {
     server: kube.server,
@@ -147,15 +143,16 @@ async function run(flags: Flags, log: Logger): Promise<number> {
     namespace: flags.namespace,
   });
   operator.start().catch((error: unknown) => log.error('start failed', { error }));
-  const lost = await Promise.race([stopped, operator.exited]);
+  const lost = await Promise.race([stopped, operator.exited, listeners.failed]);
   const code = lost === 0 ? 0 : 3;
   if (lost === 0) log.info('stopping on request');
   else log.error('this process must end', { reason: lost });
-  for (const stop of [...selfChecks, stopRenewing]) stop?.();
+  for (const stop of selfChecks) stop();
+  void renewing?.then((stop) => stop());
   await operator.stop();
   // After a lost lease the Pod is not ending, and a long wait would delay the restart.
   const flushed = kept?.stop(lost === 0 ? undefined : FLUSH_TIMEOUT_MS);
-  await Promise.all([flushed, ...servers.map((server) => server.close(1_000))]);
+  await Promise.all([flushed, listeners.close(1_000)]);
   await kube.close();
   return code;
 }
@@ -211,13 +208,15 @@ interface ServerDependencies {
   readonly journal: Journal | undefined;
   readonly selfChecks: SelfChecks;
   readonly own: ReleaseCredentials | undefined;
+  readonly listeners: Listeners;
 }
 
 /** Returns a function that builds the options of one listener's application. */
 function optionsOf(
   flags: Flags,
-  { operator, metrics, kube, access, clock, log, journal, selfChecks, own }: ServerDependencies,
+  parts: ServerDependencies,
 ) {
+  const { operator, metrics, kube, access, clock, log, journal, selfChecks, own } = parts;
   return (anonymousPrincipal: string | undefined) =>
     appOptions(operator, {
       clock,
@@ -230,6 +229,8 @@ function optionsOf(
       authenticator: authenticatorOf(flags, { kube, clock, log }, anonymousPrincipal),
       metricsAccess: flags.protectMetrics ? access : undefined,
       metricsToken: own && (() => own.metricsToken),
+      // Not the ports with the operator's own certificate: a replica that is not ready gates no Pods.
+      closedPorts: () => parts.listeners.faultsOf('--http-port', '--webhook-port'),
       version: programVersion(),
       advertised: { ip: flags.advertiseIp, port: flags.httpPort || flags.httpsPort },
       httpsPort: own && flags.httpsPort,
@@ -248,26 +249,19 @@ function optionsOf(
 /** The node agents and actuators of 5,000 nodes alone keep 10,000 connections open. */
 const API_LIMITS = { maxConnections: 20_000, acceptors: 32 };
 
-/** A server, by the flag of its port. */
-type Listeners = { [flag: string]: Omit<ServerOptions, 'clock' | 'log'> };
-
-/** Returns the servers that can start at once, and those that need the operator's own certificate. */
-function listenersOf(
-  flags: Flags,
-  parts: ServerDependencies,
-): { readonly first: Listeners; readonly withOwnTls: Listeners } {
+function listenersOf(flags: Flags, parts: ServerDependencies): ListenerOptions {
   const optionsFor = optionsOf(flags, parts);
   const { httpHost: host, httpPort, tlsDir, anonymousListen, anonymousPrincipal } = flags;
   // Both ports of the API share one application, and so its limits.
   const app = createApp(optionsFor(anonymousListen === undefined ? anonymousPrincipal : undefined));
   const api = { app, host, ...API_LIMITS };
   const probes = { app: createProbeApp(optionsFor(undefined)), host };
-  const first: Listeners = {};
-  if (httpPort !== 0) first['--http-port'] = { ...api, port: httpPort, tlsDir };
+  const given: ListenerOptions = {};
+  if (httpPort !== 0) given['--http-port'] = { ...api, port: httpPort, tlsDir };
   if (anonymousListen !== undefined) {
     // A firewall may guard this port for one address family only.
     const address = { ...anonymousListen, isHostLiteral: true };
-    first['--anonymous-listen'] = { app: createApp(optionsFor(anonymousPrincipal)), ...address };
+    given['--anonymous-listen'] = { app: createApp(optionsFor(anonymousPrincipal)), ...address };
   }
   if (flags.webhookTlsDir !== undefined) {
     const address = { host, port: flags.webhookPort, tlsDir: flags.webhookTlsDir };
@@ -275,35 +269,25 @@ function listenersOf(
     // call, the new Pod gets no gate.
     const cluster = { kube: parts.kube, namespace: flags.namespace };
     const webhook = { app: createGateWebhook(parts.log, cluster), drainMs: 2_000 };
-    first['--webhook-port'] = { ...webhook, ...address };
+    given['--webhook-port'] = { ...webhook, ...address };
   }
-  if (flags.metricsPort !== 0) first['--metrics-port'] = { ...probes, port: flags.metricsPort };
+  if (flags.metricsPort !== 0) given['--metrics-port'] = { ...probes, port: flags.metricsPort };
   const withOwnTls = parts.own && {
     '--https-port': { ...api, port: flags.httpsPort, tlsDir: OWN_TLS_DIR },
     '--https-metrics-port': { ...probes, port: flags.httpsMetricsPort, tlsDir: OWN_TLS_DIR },
   };
-  return { first, withOwnTls: withOwnTls ?? {} };
-}
-
-async function listen(
-  listeners: Listeners,
-  { clock, log }: Pick<ServerDependencies, 'clock' | 'log'>,
-): Promise<RunningServer[]> {
-  const servers = [];
-  for (const [flag, options] of Object.entries(listeners))
-    servers.push(await startServer({ ...options, flag, clock, log }));
-  return servers;
+  return { ...given, ...withOwnTls };
 }
 
 async function ownCredentialsOf(
-  { serviceName: service, serviceHosts = [], advertiseIp, namespace }: Flags,
+  { serviceName: service, serviceHosts = [], advertiseIp, namespace, webhookSecret }: Flags,
   tools: Pick<CredentialsOptions, 'kube' | 'clock' | 'ids' | 'log'>,
 ): Promise<ReleaseCredentials | undefined> {
   if (service === undefined) return undefined;
   // The journal's store and the other commands need not load the library for certificates.
   const loaded = await import('./api/credentials/releaseCredentials.ts');
   const place = { service, namespace, hosts: [...serviceHosts, advertiseIp], dir: OWN_TLS_DIR };
-  return new loaded.ReleaseCredentials({ ...tools, ...place });
+  return new loaded.ReleaseCredentials({ ...tools, ...place, webhookSecret });
 }
 
 /** Watches the expiry of the certificates and, on the leader, tests the gate. */
@@ -316,7 +300,7 @@ async function startSelfChecks(
     clock,
     log,
     selfChecks,
-  }: Omit<ServerDependencies, 'access' | 'journal' | 'own'>,
+  }: Omit<ServerDependencies, 'access' | 'journal' | 'own' | 'listeners'>,
 ): Promise<readonly CancelTimer[]> {
   const stops: CancelTimer[] = [];
   const own = flags.serviceName === undefined ? undefined : OWN_TLS_DIR;

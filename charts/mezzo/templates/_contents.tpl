@@ -19,7 +19,7 @@ It is on the two cluster-wide objects by which the command finds a release, and 
       "known-fields" .Values.crds.enabled
       "nodes" (or .Values.rbac.markAgentGone (and .Values.agent.enabled .Values.agent.labelNodes)) -}}
 {{- range list "bindings" "evictions" "frameworks" "job-deadlines" "job-revisions" "jobs" "over-limit" "pod-rules" "resize"
-      "role-notices" "run-limits" "stage-label" "stage-marks" "stage-namespaces" "stages" "system-evictions" "volumes" -}}
+      "role-notices" "run-limits" "secrets" "stage-label" "stage-marks" "stage-namespaces" "stages" "system-evictions" "volumes" -}}
 {{- $_ := set $installs . true -}}
 {{- end -}}
 {{- $policies := list -}}

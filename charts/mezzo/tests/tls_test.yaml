@@ -64,7 +64,7 @@ tests:
           content: {name: tls, mountPath: /etc/mezzo/tls, readOnly: true}
       - contains:
           path: spec.template.spec.volumes
-          content: {name: tls, secret: {secretName: mezzo-cert, defaultMode: 0440}}
+          content: {name: tls, secret: {secretName: mezzo-cert, defaultMode: 0440, optional: true}}
   - it: leaves probes on their own port, which is plain
     template: templates/operator/deployment.yaml
     set: {tls: {enabled: true, secretName: mezzo-cert}}
@@ -118,7 +118,7 @@ tests:
     asserts:
       - contains:
           path: spec.template.spec.volumes
-          content: {name: tls, secret: {secretName: mezzo-tls, defaultMode: 0440}}
+          content: {name: tls, secret: {secretName: mezzo-tls, defaultMode: 0440, optional: true}}
   - it: makes no Certificate of its own accord
     template: templates/operator/certificate.yaml
     set: {tls: {enabled: true, secretName: mezzo-cert}}

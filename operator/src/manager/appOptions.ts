@@ -22,6 +22,8 @@ export interface HttpOptions
     >,
     Pick<OperatorApiOptions, 'access' | 'impersonate' | 'flags' | 'logLevel'> {
   readonly version: string;
+  /** Why a port that callers of the Service need is not open yet. */
+  readonly closedPorts?: () => readonly string[];
   /** The address at which clients reach this process. */
   readonly advertised: { readonly ip: string; readonly port: number };
   readonly metrics: {
@@ -58,7 +60,10 @@ export function appOptions(operator: Operator, http: HttpOptions): AppOptions {
     advertisedAddress: joinHostPort(advertised.ip, advertised.port),
     httpsPort: http.httpsPort,
     leadership: () => leadershipOf(operator, http.httpsPort),
-    probes: { live: () => probe(operator.liveness()), ready: () => probe(operator.readiness()) },
+    probes: {
+      live: () => probe(operator.liveness()),
+      ready: () => probe(readinessOf(operator, http)),
+    },
     metrics: async () => ({ contentType: metrics.contentType, body: await metrics.render(views) }),
     onStream: (reader, change) => metrics.stream(reader, change),
     operatorApi: {
@@ -103,6 +108,12 @@ function masterFacts(
       capabilities: MASTER_CAPABILITIES,
     };
   };
+}
+
+/** The operator is asked last, because it takes its own answer for that of the probe. */
+function readinessOf(operator: Operator, { closedPorts }: HttpOptions): readonly string[] {
+  const closed = closedPorts?.() ?? [];
+  return closed.length > 0 ? closed : operator.readiness();
 }
 
 function probe(faults: readonly string[]): ProbeResult {

@@ -1,4 +1,4 @@
-import { BOOLEAN, PATH, PORT } from '../../../common/system/flagTypes.ts';
+import { BOOLEAN, NAME, PATH, PORT } from '../../../common/system/flagTypes.ts';
 
 /** The operator's flags for the gate of guests. */
 export const GATE_FLAGS = {
@@ -6,6 +6,11 @@ export const GATE_FLAGS = {
     type: PATH,
     variable: 'MEZZO_WEBHOOK_TLS_DIR',
     help: 'Serve the admission webhook that gates new Pods, with tls.crt and tls.key from this folder.',
+  },
+  'webhook-secret': {
+    type: NAME,
+    variable: 'MEZZO_WEBHOOK_SECRET',
+    help: "The Secret in which the chart has generated that webhook's certificate. With --service-name, the operator keeps a copy, and restores the Secret from it.",
   },
   'webhook-port': {
     type: PORT,

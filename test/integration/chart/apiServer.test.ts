@@ -305,6 +305,25 @@ describe('RBAC', () => {
     expect(await mayGet(`configmaps/${SIZING_MAPS.at(-1)}`, NAMESPACE)).toBe('yes');
   });
 
+  test('the operator can restore a Secret of the chart, but create no other, and none that holds a token', async () => {
+    const apply = (name: string, type: string): Promise<string> => {
+      const annotations = { 'kubernetes.io/service-account.name': 'mezzo-agent' };
+      const metadata = { name, namespace: NAMESPACE, annotations };
+      const how = ['apply', '--server-side', '--dry-run=server', '-f', '-', `--as=${OPERATOR}`];
+      return cluster.kubectl(
+        how,
+        JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata, type }),
+      );
+    };
+    const name = 'mezzo-metrics-token';
+    await cluster.kubectl(['delete', 'secret', name, '-n', NAMESPACE, '--ignore-not-found']);
+    await expect(apply(name, 'Opaque')).resolves.toContain(name);
+    await expect(apply('other', 'Opaque')).rejects.toThrow('forbidden');
+    await expect(apply(name, 'kubernetes.io/service-account-token')).rejects.toThrow(
+      'only Secrets of the types',
+    );
+  });
+
   test('the "edit" role can manage a namespace\'s jobs, the "view" role can read them, and neither can change quotas', async () => {
     for (const role of ['view', 'edit'])
       await cluster.kubectl([

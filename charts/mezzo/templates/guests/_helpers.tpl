@@ -40,6 +40,13 @@ where each rendering would generate another certificate, as under Argo CD, which
 {{- .Values.guests.webhook.secretName | default (printf "%s-webhook" (include "mezzo.fullname" .)) -}}
 {{- end -}}
 
+{{/* The same if the chart generates that Secret, or else empty. */}}
+{{- define "mezzo.webhook.generatedSecret" -}}
+{{- if and (eq (include "mezzo.guests.gate" .) "webhook") (not .Values.guests.webhook.certManager) (not .Values.guests.webhook.secretName) -}}
+{{- include "mezzo.webhook.secret" . -}}
+{{- end -}}
+{{- end -}}
+
 {{/* The annotations that record a release, as a CEL list. The label mezzo.dev/admitted belongs to the record too. */}}
 {{- define "mezzo.guests.record" -}}
 ['mezzo.dev/admitted-as', 'mezzo.dev/agent', 'mezzo.dev/reserved', 'mezzo.dev/resources']

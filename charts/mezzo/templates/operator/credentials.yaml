@@ -33,14 +33,20 @@ metadata:
   labels:
     {{- $labels | nindent 4 }}
 rules:
+  # With names, `create` permits only a server-side apply of those objects.
   - apiGroups: [""]
     resources: [secrets]
-    resourceNames: {{ toJson $secrets }}
-    verbs: [get, patch]
+    resourceNames: {{ include "mezzo.webhook.generatedSecret" . | append $secrets | compact | toJson }}
+    verbs: [get, create, patch]
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [{{ $name }}-ca]
-    verbs: [get, patch]
+    verbs: [get, create, patch]
+  # A restored object gets the owner that the Service has.
+  - apiGroups: [""]
+    resources: [services]
+    resourceNames: [{{ $name }}]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -6,20 +6,39 @@ export interface Certified {
   readonly certificate: string;
 }
 
-/**
- * Whether a certificate can stay: it belongs to its key, the authority signed it, and less than
- * half of its life has passed. Missing or damaged text is not current.
- */
-export function isCurrent(own: Certified, authority: Certified, nowMs: number): boolean {
+/** What clients expect of a certificate. Without a host, they expect that of a CA. */
+interface Expected {
+  readonly authority: Certified;
+  readonly host?: string;
+  readonly nowMs: number;
+}
+
+/** Whether the certificate belongs to the key. Missing or damaged text is no pair. */
+export function isPair({ key, certificate }: Certified): boolean {
   try {
-    const certificate = new X509Certificate(own.certificate);
-    const halfMs = (certificate.validFromDate.getTime() + certificate.validToDate.getTime()) / 2;
-    return (
-      nowMs < halfMs &&
-      certificate.checkPrivateKey(createPrivateKey(own.key)) &&
-      certificate.verify(new X509Certificate(authority.certificate).publicKey)
-    );
+    return new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key));
   } catch {
     return false;
   }
+}
+
+export const expiryOf = ({ certificate }: Certified): number =>
+  new X509Certificate(certificate).validToDate.getTime();
+
+/**
+ * Whether a certificate can stay: a client would accept it, and less than half of its life has
+ * passed. Assumes that `authority` is `own`, or current.
+ */
+export function isCurrent(own: Certified, { authority, host, nowMs }: Expected): boolean {
+  if (!isPair(own)) return false;
+  const certificate = new X509Certificate(own.certificate);
+  const issuer = new X509Certificate(authority.certificate);
+  const [fromMs, toMs] = [certificate.validFromDate.getTime(), certificate.validToDate.getTime()];
+  return (
+    fromMs <= nowMs &&
+    nowMs < (fromMs + toMs) / 2 &&
+    (host === undefined ? certificate.ca : certificate.checkHost(host) !== undefined) &&
+    certificate.checkIssued(issuer) &&
+    certificate.verify(issuer.publicKey)
+  );
 }

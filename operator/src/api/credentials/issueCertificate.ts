@@ -1,6 +1,12 @@
 // @peculiar/x509 needs this polyfill while it loads.
 import 'reflect-metadata';
-import { createPrivateKey, createPublicKey, generateKeyPairSync, subtle } from 'node:crypto';
+import {
+  createPrivateKey,
+  createPublicKey,
+  generateKeyPairSync,
+  subtle,
+  X509Certificate,
+} from 'node:crypto';
 import { isIP } from 'node:net';
 import {
   AuthorityKeyIdentifierExtension,
@@ -35,6 +41,12 @@ export async function issueAuthority(nowMs: number, key = newKey()): Promise<Cer
   ];
   const contents = { subject: AUTHORITY_NAME, extensions, validMs: AUTHORITY_VALID_MS };
   return await certify(key, key, { ...contents, nowMs });
+}
+
+/** False for a foreign CA: clients would reject the certificates that `issueServer` makes with it. */
+export function canIssue({ certificate }: Certified): boolean {
+  const { subject, publicKey } = new X509Certificate(certificate);
+  return subject === AUTHORITY_NAME && publicKey.asymmetricKeyDetails?.namedCurve === 'prime256v1';
 }
 
 /** Creates a key, and a certificate for a server with these DNS names and IP addresses. */
