@@ -44,7 +44,7 @@ import { startJournalRetention } from './journal/journalRetention.ts';
 import { tlsWarningOf } from './journal/store/postgresTls.ts';
 import { createThreadJournal } from './journal/store/threadJournal.ts';
 import { appOptions } from './manager/appOptions.ts';
-import { createOperator, type Operator } from './manager/operator.ts';
+import { createOperator, HANDED_OVER, type Operator } from './manager/operator.ts';
 import { canGrow } from './scheduler/placeholders/rules/placeholderPod.ts';
 import { createMetrics, type PromMetrics } from './views/metrics.ts';
 
@@ -144,8 +144,8 @@ async function run(flags: Flags, log: Logger): Promise<number> {
   });
   operator.start().catch((error: unknown) => log.error('start failed', { error }));
   const lost = await Promise.race([stopped, operator.exited, listeners.failed]);
-  const code = lost === 0 ? 0 : 3;
-  if (lost === 0) log.info('stopping on request');
+  const code = lost === 0 || lost === HANDED_OVER ? 0 : 3;
+  if (code === 0) log.info('stopping on request', lost === 0 ? {} : { reason: lost });
   else log.error('this process must end', { reason: lost });
   for (const stop of selfChecks) stop();
   void renewing?.then((stop) => stop());
@@ -212,10 +212,7 @@ interface ServerDependencies {
 }
 
 /** Returns a function that builds the options of one listener's application. */
-function optionsOf(
-  flags: Flags,
-  parts: ServerDependencies,
-) {
+function optionsOf(flags: Flags, parts: ServerDependencies) {
   const { operator, metrics, kube, access, clock, log, journal, selfChecks, own } = parts;
   return (anonymousPrincipal: string | undefined) =>
     appOptions(operator, {

@@ -21,6 +21,26 @@ tests:
       - equal: {path: 'spec.template.spec.containers[0].readinessProbe.httpGet', value: {path: /readyz, port: metrics}}
       - contains: {path: 'spec.template.spec.containers[0].ports', content: {name: http, containerPort: 8080}}
       - contains: {path: 'spec.template.spec.containers[0].ports', content: {name: metrics, containerPort: 8081}}
+  - it: counts a new replica as available only after the kubelet would have noticed that it does not lead
+    set: {operator.readinessProbe: {periodSeconds: 10, failureThreshold: 4}}
+    asserts:
+      - equal: {path: spec.minReadySeconds, value: 65}
+  - it: keeps the replicas of one revision apart, if there are nodes for that
+    asserts:
+      - equal:
+          path: 'spec.template.spec.affinity.podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].podAffinityTerm.matchLabelKeys'
+          value: [pod-template-hash]
+      - notExists: {path: spec.template.spec.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution}
+  - it: starts without the Secrets that it mounts
+    set: {guests.gate: webhook, operator.basicAuthSecret: users}
+    asserts:
+      - contains: {path: spec.template.spec.volumes, content: {name: webhook, secret: {secretName: mezzo-webhook, optional: true}}}
+      - contains: {path: spec.template.spec.volumes, content: {name: basic, secret: {secretName: users, optional: true}}}
+      - contains: {path: 'spec.template.spec.containers[0].env', content: {name: MEZZO_WEBHOOK_SECRET, value: mezzo-webhook}}
+  - it: leaves the webhook's Secret to cert-manager
+    set: {guests.gate: webhook, guests.webhook.certManager: true}
+    asserts:
+      - notContains: {path: 'spec.template.spec.containers[0].env', content: {name: MEZZO_WEBHOOK_SECRET}, any: true}
   - it: fetches files of frameworks with an image from a private registry
     set: {operator.fetcherPullSecrets: [own, other]}
     asserts:

@@ -27,10 +27,16 @@ export class CyclePacer {
   #batch: CancelTimer | undefined;
   #fallbackTimer: CancelTimer | undefined;
   #running = false;
+  #hasCycled = false;
   #restUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: CyclePacerOptions) {
     this.#options = options;
+  }
+
+  /** True once a cycle has run to its end. */
+  get hasCycled(): boolean {
+    return this.#hasCycled;
   }
 
   start(): void {
@@ -81,6 +87,7 @@ export class CyclePacer {
     }
     this.#batch = undefined;
     if (this.#steps !== undefined) onDone(this.#busyMs);
+    this.#hasCycled ||= this.#steps !== undefined;
     this.#steps = undefined;
     // Half of the time is left for other work, including what it has had between the slices.
     this.#restUntilMs = startedMs + Math.max(batchMs, 2 * this.#busyMs);

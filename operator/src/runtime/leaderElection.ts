@@ -5,8 +5,10 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
 import { LEASES } from '../../../common/schema/kubeKinds.ts';
 import { errorFields } from '../../../common/system/errors.ts';
+import { isOnTrial, type LeaderTrial } from './leaderTrial.ts';
 import {
   acquiredLease,
+  claimedLease,
   HolderClock,
   isReleased,
   LEADER_ADDRESS_ANNOTATION,
@@ -69,6 +71,9 @@ export interface LeaderElectionOptions {
    * takes precedence, so this process does not lead while it is running.
    */
   readonly olderMezzo?: (signal: AbortSignal) => Promise<string | undefined>;
+  readonly trial?: LeaderTrial;
+  /** Called when a Pod on trial has claimed the lease. The rest of the term is for an orderly stop. */
+  readonly onClaimed?: () => void;
   readonly onStartedLeading: (epoch: number) => void;
   /**
    * Called once when leadership ends, unless `stop` ended it. The process should exit, because its
@@ -111,9 +116,12 @@ export class LeaderElection implements Leadership {
   /** Annotations of the lease when this process last held it. */
   #annotations: Readonly<Record<string, string>> = {};
   #leaderAddress: string | undefined;
+  #epoch: number | undefined;
   #refusedRenewal = false;
   #leadsUntilMonotonicMs = 0;
   #formerLease: Lease | undefined;
+  /** When the lease that this process has claimed would have expired. */
+  #claimedExpiryMs = 0;
   #olderMezzo: string | undefined;
   #olderMezzoCheckMs = 0;
   #running: Promise<void> | undefined;
@@ -284,7 +292,7 @@ export class LeaderElection implements Leadership {
   }
 
   async #acquire(signal: AbortSignal): Promise<void> {
-    const { api, clock, olderMezzo, log } = this.#options;
+    const { api, clock, olderMezzo, log, trial } = this.#options;
     const [held, namespace] = await Promise.all([this.#read(signal), olderMezzo?.(signal)]);
     if (namespace !== undefined && namespace !== this.#olderMezzo)
       log.warn(STANDBY_MESSAGE, { namespace });
@@ -292,31 +300,53 @@ export class LeaderElection implements Leadership {
     if (namespace !== undefined) return;
     const startMs = clock.monotonicMs();
     this.#formerLease = held;
-    const claimed = notedLease(acquiredLease(held, this.#claim, clock.nowMs()), this.#notes);
-    if (held === undefined) this.#hold(await api.create(LEASES, claimed, { signal }), startMs);
-    else if (this.#mayTake(held, startMs))
-      this.#hold(await api.update(LEASES, claimed, { signal }), startMs);
-    else if (this.#hasUnwrittenNotes) {
+    const acquired = (): Lease => this.#noted(acquiredLease(held, this.#claim, clock.nowMs()));
+    if (held === undefined) this.#hold(await api.create(LEASES, acquired(), { signal }), startMs);
+    else if (startMs >= this.#mayTakeAtMs(held))
+      this.#hold(await api.update(LEASES, acquired(), { signal }), startMs);
+    else if (trial?.stanceOn(held) === 'claims') {
+      // The update succeeds only if `held` has the leader's last renewal.
+      this.#claimedExpiryMs = this.#observer.expiryMs();
+      await api.update(LEASES, this.#noted(claimedLease(held, this.#claim)), { signal });
+      log.info('lease claimed, because this revision has not led yet');
+    } else if (this.#hasUnwrittenNotes) {
       await api.update(LEASES, notedLease(held, this.#notes), { signal });
       this.#hasUnwrittenNotes = false;
     }
   }
 
-  #mayTake(held: Lease, nowMs: number): boolean {
+  #mayTakeAtMs(held: Lease): number {
     const holder = held.spec?.holderIdentity ?? '';
-    // If the lease names this process but it does not lead, the reply to its claim was lost.
-    return holder === '' || holder === this.#claim.identity || this.#observer.expired(nowMs);
+    // If the lease names this process, it has claimed the lease, or the reply to its write was lost.
+    if (holder === this.#claim.identity) return this.#claimedExpiryMs;
+    if (this.#options.trial?.stanceOn(held) === 'last')
+      return this.#observer.expiryMs() + this.#claim.leaseDurationMs;
+    return holder === '' ? 0 : this.#observer.expiryMs();
+  }
+
+  /** Adds what this process records on a lease that names it. */
+  #noted(lease: Lease): Lease {
+    return notedLease(this.#options.trial?.recordIn(lease) ?? lease, this.#notes);
+  }
+
+  /** True if a Pod on trial waits for the end of the term that this process has or had last. */
+  #isClaimed(held: Lease): boolean {
+    const { holderIdentity: holder, leaseTransitions } = held.spec ?? {};
+    return (
+      holder !== this.#claim.identity && leaseTransitions === this.#epoch && isOnTrial(held, holder)
+    );
   }
 
   async #renew(signal: AbortSignal): Promise<void> {
     const { api, clock } = this.#options;
     const startMs = clock.monotonicMs();
     const held = this.#lease ?? (await this.#read(signal));
+    if (held !== undefined && this.#isClaimed(held)) return this.#options.onClaimed?.();
     if (held === undefined || held.spec?.holderIdentity !== this.#claim.identity) {
       this.#lose('takenOver');
       return;
     }
-    const renewed = notedLease(renewedLease(held, clock.nowMs()), this.#notes);
+    const renewed = this.#noted(renewedLease(held, clock.nowMs()));
     this.#hold(await api.update(LEASES, renewed, { signal }), startMs);
   }
 
@@ -342,6 +372,7 @@ export class LeaderElection implements Leadership {
       const lease = await api.get<Lease>(LEASES, { name, namespace }, signal);
       if (this.#state.kind === 'standby')
         this.#holderClock.see(lease, { sentMs, answeredMs: clock.nowMs() });
+      this.#options.trial?.see(lease);
       this.#observer.see(lease, clock.monotonicMs(), leaseDurationMs);
       this.#leaderAddress =
         (lease.spec?.holderIdentity ?? '') === ''
@@ -370,6 +401,7 @@ export class LeaderElection implements Leadership {
       return;
     }
     const epoch = lease.spec?.leaseTransitions ?? 0;
+    this.#epoch = epoch;
     this.#state = { kind: 'leading', epoch, untilMonotonicMs };
     this.#leaderAddress = this.#claim.address;
     this.#term = new AbortController();
@@ -408,8 +440,10 @@ export class LeaderElection implements Leadership {
     const cancel = clock.setTimer(this.#renewDeadlineMs / 2, () => deadline.abort());
     try {
       const held = this.#lease ?? (await this.#read(deadline.signal));
-      if (held?.spec?.holderIdentity !== this.#claim.identity) return;
-      const last = notedLease(releasedLease(held, clock.nowMs()), this.#notes);
+      if (held === undefined) return;
+      const isOwn = held.spec?.holderIdentity === this.#claim.identity;
+      if (!isOwn && !this.#isClaimed(held)) return;
+      const last = notedLease(isOwn ? releasedLease(held, clock.nowMs()) : held, this.#notes);
       await api.update(LEASES, last, { signal: deadline.signal });
     } catch (error) {
       log.info('could not release the lease; it will expire', {

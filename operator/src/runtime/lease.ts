@@ -52,6 +52,16 @@ export function acquiredLease(held: Lease | undefined, claim: LeaseClaim, nowMs:
   };
 }
 
+/**
+ * The lease of a working leader, which another process has claimed. The leader can no longer renew
+ * it. Its term and its epoch go on until the claimant acquires the lease, for which standbys leave time.
+ */
+export function claimedLease(held: Lease, claim: LeaseClaim): Lease {
+  const seconds = held.spec?.leaseDurationSeconds ?? Math.ceil(claim.leaseDurationMs / 1000);
+  const spec = { ...held.spec, holderIdentity: claim.identity, leaseDurationSeconds: 2 * seconds };
+  return { ...held, spec };
+}
+
 export function renewedLease(held: Lease, nowMs: number): Lease {
   return { ...held, spec: { ...held.spec, renewTime: microTime(nowMs) } };
 }
@@ -117,7 +127,7 @@ export class LeaseObserver {
     this.#durationMs = seconds === undefined ? defaultDurationMs : seconds * 1000;
   }
 
-  expired(nowMs: number): boolean {
-    return nowMs >= this.#changedAtMs + this.#durationMs;
+  expiryMs(): number {
+    return this.#changedAtMs + this.#durationMs;
   }
 }

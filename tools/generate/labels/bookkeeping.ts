@@ -158,6 +158,8 @@ export const BOOKKEEPING: KeySection = {
     ['hardware-labels', 'annotation of a Node', 'The hardware labels that Mezzo wrote.'],
     ['by-claim', 'attribute of a node', 'The node provides a resource only to ResourceClaims.'],
     ['leader-address', LEASE, 'The address of the leader.'],
+    ['led-revisions', LEASE, "The last revisions of the operator's Deployment that have led."],
+    ['pods-on-trial', LEASE, "The operator's Pods that have tried to lead a new revision."],
     [
       'quarantined-until',
       LEASE,

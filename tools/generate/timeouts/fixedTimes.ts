@@ -33,6 +33,7 @@ import * as victimOrder from '../../../operator/src/placement/preemption/victimO
 import * as refusals from '../../../operator/src/placement/refusals.ts';
 import * as decideSuspects from '../../../operator/src/platform/agent/decideSuspects.ts';
 import * as binding from '../../../operator/src/reservations/binding.ts';
+import * as leaderTrial from '../../../operator/src/runtime/leaderTrial.ts';
 import * as refusedEvictions from '../../../operator/src/scheduler/evictions/refusedEvictions.ts';
 import * as decideReplacement from '../../../operator/src/scheduler/holds/decideReplacement.ts';
 import * as decideReview from '../../../operator/src/scheduler/passes/gathering/decideReview.ts';
@@ -343,6 +344,14 @@ export const FIXED_TIMES: readonly TimeSection[] = [
       [
         releaseCredentials.CHECK_MS,
         "Each operator checks the release's certificates and metrics token this often, and renews them if needed.",
+      ],
+      [
+        leaderTrial.TRIAL_MS,
+        'A new revision of the operator has led when it has scheduled for this long.',
+      ],
+      [
+        leaderTrial.TRIAL_LIMIT_MS,
+        'A new revision of the operator gives up the leadership if it has not led after this time.',
       ],
     ],
   },
