@@ -44,7 +44,8 @@ import { startJournalRetention } from './journal/journalRetention.ts';
 import { tlsWarningOf } from './journal/store/postgresTls.ts';
 import { createThreadJournal } from './journal/store/threadJournal.ts';
 import { appOptions } from './manager/appOptions.ts';
-import { createOperator, HANDED_OVER, type Operator } from './manager/operator.ts';
+import { createOperator, type Operator } from './manager/operator.ts';
+import { HANDED_OVER } from './manager/wireElection.ts';
 import { canGrow } from './scheduler/placeholders/rules/placeholderPod.ts';
 import { createMetrics, type PromMetrics } from './views/metrics.ts';
 

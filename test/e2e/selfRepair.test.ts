@@ -154,10 +154,10 @@ realNodesSuite('a release that is damaged', () => {
       const { code, stderr } = await cluster.tryHelm('helm', ...UPGRADE, ...faulty);
       expect([code, stderr]).toEqual([1, expect.stringContaining('mezzo-operator')]);
       const operators = await podsOf('operator');
-      const states = operators.map((pod) => [tagOf(pod), containerOf(pod)?.ready]);
+      const states = operators.map((pod) => `${tagOf(pod)} ready: ${containerOf(pod)?.ready}`);
       expect(states.toSorted()).toEqual([
-        [MEZZO_IMAGE.tag, true],
-        [FAULTY, false],
+        `${MEZZO_IMAGE.tag} ready: true`,
+        `${FAULTY} ready: false`,
       ]);
       // It has crashed once, so it has led once.
       const failed = operators.find((pod) => tagOf(pod) === FAULTY);

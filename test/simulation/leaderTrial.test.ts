@@ -145,9 +145,10 @@ test('the first replica of a new revision leads before it is available, and the 
 test('the old leader still leads when it begins to stop, so it can save its state', async () => {
   const cluster = new Cluster();
   const { operator } = await cluster.add('a-1');
-  const leads = operator?.exited.then(() => operator.isLeader());
+  let leads = false;
+  void operator?.exited.then(() => (leads = operator.isLeader()));
   await cluster.add('b-1');
-  expect(await Promise.race([leads, 'goes on'])).toBe(true);
+  expect(leads).toBe(true);
 });
 
 test('a leader that knows no trial has lost its term before the new revision leads', async () => {

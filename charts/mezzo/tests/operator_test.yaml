@@ -155,7 +155,7 @@ tests:
     set: {operator.basicAuthSecret: logins}
     asserts:
       - contains: {path: 'spec.template.spec.containers[0].args', content: /etc/mezzo/basic}
-      - contains: {path: spec.template.spec.volumes, content: {name: basic, secret: {secretName: logins}}}
+      - contains: {path: spec.template.spec.volumes, content: {name: basic, secret: {secretName: logins, optional: true}}}
   - it: keeps no journal by default
     asserts:
       - notContains: {path: 'spec.template.spec.containers[0].args', content: --journal-days}

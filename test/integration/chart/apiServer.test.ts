@@ -15,7 +15,6 @@ import { exec, tryExec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
 import { mutatingPolicyVersion } from '../../../local-cluster/up/apply.ts';
-import { SIZING_MAPS } from '../../../operator/src/jobs/sizing/guestRecords.ts';
 import {
   persistentVolume,
   persistentVolumeClaim,
@@ -26,6 +25,7 @@ import { createCrds } from '../crds/createCrds.ts';
 import { loadExamples } from '../crds/examples.ts';
 import { type OpenApi, SCHEMA_LOCATION, writeJsonSchemas } from './jsonSchemas.ts';
 import { testMeshPolicy } from './meshPolicy.ts';
+import { describeSecretAccess } from './secretAccess.ts';
 import { describeStagePolicies } from './stagePolicies.ts';
 
 const CHART = join(REPOSITORY, 'charts', 'mezzo');
@@ -289,39 +289,6 @@ describe('RBAC', () => {
       JSON.stringify(review),
     );
     expect(JSON.parse(answer)).toMatchObject({ status: { allowed: verdict === may } });
-  });
-
-  test('the operator can read a Secret or ConfigMap only if its namespace has allowed it by name', async () => {
-    const mayGet = async (what: string, namespace = 'open-config'): Promise<string> => {
-      const question = ['auth', 'can-i', 'get', what, '-n', namespace, `--as=${OPERATOR}`];
-      return (
-        await tryExec(binaries.kubectl, ['--kubeconfig', cluster.kubeconfigPath, ...question])
-      ).stdout.trim();
-    };
-    expect(await mayGet('secrets/db')).toBe('yes');
-    for (const what of ['secrets/other', 'secrets', 'configmaps/db'])
-      expect(await mayGet(what)).toBe('no');
-    expect(await mayGet('secrets/db', 'web')).toBe('no');
-    expect(await mayGet(`configmaps/${SIZING_MAPS.at(-1)}`, NAMESPACE)).toBe('yes');
-  });
-
-  test('the operator can restore a Secret of the chart, but create no other, and none that holds a token', async () => {
-    const apply = (name: string, type: string): Promise<string> => {
-      const annotations = { 'kubernetes.io/service-account.name': 'mezzo-agent' };
-      const metadata = { name, namespace: NAMESPACE, annotations };
-      const how = ['apply', '--server-side', '--dry-run=server', '-f', '-', `--as=${OPERATOR}`];
-      return cluster.kubectl(
-        how,
-        JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata, type }),
-      );
-    };
-    const name = 'mezzo-metrics-token';
-    await cluster.kubectl(['delete', 'secret', name, '-n', NAMESPACE, '--ignore-not-found']);
-    await expect(apply(name, 'Opaque')).resolves.toContain(name);
-    await expect(apply('other', 'Opaque')).rejects.toThrow('forbidden');
-    await expect(apply(name, 'kubernetes.io/service-account-token')).rejects.toThrow(
-      'only Secrets of the types',
-    );
   });
 
   test('the "edit" role can manage a namespace\'s jobs, the "view" role can read them, and neither can change quotas', async () => {
@@ -777,6 +744,7 @@ describe("the admission policy for the operator's volumes", () => {
   });
 });
 
+describeSecretAccess(() => cluster);
 describeStagePolicies(() => cluster);
 
 describe('the admission policy for agents', () => {

@@ -284,7 +284,7 @@ test("the webhook's deleted Secret comes back with the certificate that the API 
   for (const { key, certificate } of [await issueAuthority(nowMs), await issueAuthority(nowMs)]) {
     await kube.delete(SECRETS, keyOf('webhook')).catch(() => undefined);
     const data = encoded({ 'tls.key': key, 'tls.crt': certificate });
-    await kube.create(SECRETS, { metadata: keyOf('webhook'), data } as WithData);
+    await kube.create(SECRETS, { metadata: keyOf('webhook'), data });
     await restart({ webhookSecret });
     await kube.delete(SECRETS, keyOf('webhook'));
     await restart({ webhookSecret });
@@ -305,7 +305,7 @@ test("the webhook's deleted Secret is left to the next upgrade if its certificat
     clock.nowMs() - AUTHORITY_VALID_MS + 86_400_000,
   );
   const data = encoded({ 'tls.key': key, 'tls.crt': certificate });
-  await kube.create(SECRETS, { metadata: keyOf('webhook'), data } as WithData);
+  await kube.create(SECRETS, { metadata: keyOf('webhook'), data });
   await restart({ webhookSecret: 'mezzo-webhook' });
   await kube.delete(SECRETS, keyOf('webhook'));
   await restart({ webhookSecret: 'mezzo-webhook' });
