@@ -76,6 +76,7 @@ function demandOf({
     reserved: () => new Map(),
     gangRoom: () => room ?? undefined,
     hasPool: () => true,
+    poolOf: () => 'default',
   };
   const bounds = {
     confine: (group: TaskGroup) => group,

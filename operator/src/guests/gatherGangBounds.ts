@@ -25,7 +25,7 @@ import { gatherGangPools, withGangPools } from '../workloads/gangPools.ts';
 import { gatherGangRoom } from '../workloads/gatherGangRoom.ts';
 import { gatherJobPolicy } from '../workloads/gatherJobPolicy.ts';
 import { decideGuestGang, type GuestGangFacts, type GuestGangPlan } from './decideGuestGang.ts';
-import { type GangBounds, type GangShortage, guestGangExcess } from './rules/excess.ts';
+import { type GangBounds, type GangShortage, guestGangExcess, updatedBy } from './rules/excess.ts';
 import { type GuestPod, isGuestPod } from './rules/members.ts';
 
 interface Whereabouts {
@@ -151,8 +151,7 @@ export function gatherRestartFault(
     group: bounds.confine({ ...like, gang: gang.parts ? { ...gang, part: name } : gang }),
   }));
   const gangRoom = (group: TaskGroup) => gatherGangRoom(world, group, nodes);
-  return guestGangExcess(head, samples, {
-    policy: { ...gatherJobPolicy(world), gangRoom },
-    bounds,
-  });
+  const replaced = updatedBy(members.gated[0], vacancies);
+  const policy = { ...gatherJobPolicy(world), replaced, gangRoom };
+  return guestGangExcess(head, samples, { policy, bounds });
 }

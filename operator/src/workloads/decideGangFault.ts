@@ -1,21 +1,10 @@
-import { minimumSizeOf } from '../../../common/model/gang.ts';
 import type { JobFault, TaskGroup } from '../../../common/model/job.ts';
 import { listedPools } from '../../../common/model/pools.ts';
-import { amountOf } from '../../../common/model/resources.ts';
 import type { JobObject } from '../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
-import { tierExcesses } from '../allocator/tierCheck.ts';
-import type { AgentReservation } from '../allocator/types.ts';
-import {
-  excessEverywhere,
-  isMadeUpBy,
-  limitsBelow,
-  type PoolPolicy,
-  usableBy,
-} from './rules/limitExcess.ts';
+import { type LimitPolicy, limitBelow } from './rules/limitExcess.ts';
 
-export interface GangPolicy extends PoolPolicy {
-  readonly reserved: () => ReadonlyMap<string, readonly AgentReservation[]>;
+export interface GangPolicy extends LimitPolicy {
   /** The result of `gatherGangRoom`. It is called only for a gang. */
   readonly gangRoom: (group: TaskGroup) => number | undefined;
 }
@@ -58,27 +47,15 @@ export function exceedsLimit(
   policy: GangPolicy,
   words: Words,
 ): JobFault | undefined {
-  const count = group.gang?.minCount ?? 1;
-  const resources = minimumSizeOf(group);
-  const fault = (name: string, limit: number, owner: string, where = ''): JobFault => {
-    const text = (amount: number): string => formatResources({ [name]: amount })[name] ?? '0';
-    return {
-      reason: 'QuotaExceeded',
-      message: `${words.field}: ${count} ${words.members} need ${name} ${text(amountOf(resources, name))} together, the limit of ${owner} is ${text(limit)}${where}; lower ${words.count} or the requests, or raise the Quota`,
-    };
+  const excess = limitBelow('gang', group, policy);
+  if (excess === undefined) return undefined;
+  const { path, tier, name, needed, limit, where } = excess;
+  const owner = `${tier === undefined ? '' : `tier ${tier} in `}role \`${path}\``;
+  const text = (amount: number): string => formatResources({ [name]: amount })[name] ?? '0';
+  return {
+    reason: 'QuotaExceeded',
+    message: `${words.field}: ${group.gang?.minCount ?? 1} ${words.members} need ${name} ${text(needed)} together, the limit of ${owner} is ${text(limit)}${where}; lower ${words.count} or the requests, or raise the Quota`,
   };
-  // A gang spans agents, so the reservations of all agents may make up for the limit.
-  const usable = () => usableBy(group, [...policy.reserved().values()].flat());
-  // The limit of one pool does not bound a gang that may span pools.
-  const listed = group.gang?.choosesPool ? group : { ...group, constraints: [] };
-  const ofRole = excessEverywhere(listed, policy, (specs) =>
-    limitsBelow(specs, { ...group, resources }).find((limit) => !isMadeUpBy(usable(), limit)),
-  );
-  if (ofRole) return fault(ofRole.name, ofRole.limit, `role \`${ofRole.path}\``, ofRole.where);
-  const [excess] = tierExcesses(policy.specs, new Map(), { ...group, resources });
-  return (
-    excess && fault(excess.resource, excess.limit, `tier ${excess.tier} in role \`${excess.role}\``)
-  );
 }
 
 function exceedsCluster(group: TaskGroup, policy: GangPolicy, words: Words): JobFault | undefined {

@@ -8,22 +8,19 @@ import { strictNumbersField } from '../../../common/schema/instanceClaims.ts';
 import type { JobObject } from '../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
 import { decideAccess, type Tenancy } from '../../../common/schema/roleAccess.ts';
-import type { AgentReservation } from '../allocator/types.ts';
 import { namespaceFault, shortList, tierFault } from '../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../capacity/roleTable.ts';
 import { describeUnreadableQuota, hasSubstituteLimits } from '../runtime/rules/substituteLimits.ts';
 import { runnerResources } from '../tasks/runnerPod.ts';
 import { decideGangFault, type GangPolicy } from './decideGangFault.ts';
-import { excessEverywhere, isMadeUpBy, limitsBelow, usableBy } from './rules/limitExcess.ts';
+import { limitBelow } from './rules/limitExcess.ts';
 import { templateFault } from './templateFault.ts';
 
 /** What roles allow their jobs. */
-export interface JobPolicy extends RoleTable, Pick<GangPolicy, 'gangRoom' | 'hasPool'> {
+export interface JobPolicy extends RoleTable, GangPolicy {
   readonly tenancy: Tenancy;
   /** The closed role in which an allowance covers the tasks that are judged. */
   readonly keptRole?: RolePath | undefined;
-  /** Returns the reservations by agent. It is called only for a job above a limit. */
-  readonly reserved: () => ReadonlyMap<string, readonly AgentReservation[]>;
 }
 
 type JobCheck = (job: JobObject, group: TaskGroup, policy: JobPolicy) => JobFault | undefined;
@@ -122,21 +119,6 @@ export function perAgentConflict({ spec }: Pick<JobObject, 'spec'>): JobFault | 
   };
 }
 
-/**
- * A single instance that exceeds a limit of its role or of an ancestor role can never run, unless
- * the reservations of one agent make up for all such limits.
- */
-export const limitBelowOneTask = (group: TaskGroup, policy: JobPolicy) =>
-  excessEverywhere(group, policy, (specs) => {
-    const excesses = limitsBelow(specs, group);
-    if (excesses.length === 0) return undefined;
-    for (const onAgent of policy.reserved().values()) {
-      const usable = usableBy(group, onAgent);
-      if (excesses.every((excess) => isMadeUpBy(usable, excess))) return undefined;
-    }
-    return excesses[0];
-  });
-
 /** Returns the fault to report for an exceeded limit of a role, if its Quota cannot be read. */
 export function unreadableQuota(path: string, { quotaOf }: RoleTable): JobFault | undefined {
   const quota = quotaOf.get(rolePath(path));
@@ -149,7 +131,7 @@ function instanceExceedsLimit(
   group: TaskGroup,
   policy: JobPolicy,
 ): JobFault | undefined {
-  const excess = limitBelowOneTask(group, policy);
+  const excess = limitBelow('task', group, policy);
   if (excess === undefined) return undefined;
   const { path, name, needed, limit, where } = excess;
   const unreadable = unreadableQuota(path, policy);

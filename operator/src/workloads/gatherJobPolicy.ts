@@ -1,6 +1,7 @@
 import type { RolePath } from '../../../common/model/ids.ts';
 import { poolNamed } from '../../../common/schema/poolTable.ts';
 import { gatherTenancy } from '../capacity/namespaceRoles.ts';
+import { poolOfAgentOrDefault } from '../capacity/poolBook.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import { reservedByAgent } from '../reservations/reservedByAgent.ts';
 import type { World } from '../runtime/world.ts';
@@ -14,5 +15,6 @@ export const gatherJobPolicy = (world: World, keptRole?: RolePath): JobPolicy =>
   ...roleTableOf(world.roles.list(), world.quotas.list()),
   gangRoom: (group) => (world.canGrow ? Number.POSITIVE_INFINITY : gatherGangRoom(world, group)),
   hasPool: (name) => poolNamed(world.pools.list(), name) !== undefined,
+  poolOf: (agent) => poolOfAgentOrDefault(world.nodes, agent),
   reserved: () => reservedByAgent(world.reservations.list()),
 });

@@ -8,19 +8,24 @@ import {
 } from '../../../../common/model/job.ts';
 import { KUEUE_SETTING } from '../../../../common/model/queues.ts';
 import { formatQuantity } from '../../../../common/schema/quantity.ts';
+import { revisionOf } from '../../scheduler/holds/storedReplacements.ts';
+import type { Vacancy } from '../../scheduler/holds/vacancy.ts';
 import type { ClaimsVerdict } from '../../workloads/claims/decideClaims.ts';
 import { exceedsLimit, gangExcess } from '../../workloads/decideGangFault.ts';
-import {
-  type JobPolicy,
-  limitBelowOneTask,
-  unreadableQuota,
-} from '../../workloads/decideJobFault.ts';
+import { type JobPolicy, unreadableQuota } from '../../workloads/decideJobFault.ts';
+import { limitBelow } from '../../workloads/rules/limitExcess.ts';
 import type { GuestPod } from './members.ts';
 import { readSettings } from './settings.ts';
 
+/** Returns the old tasks from which a Pod may inherit above a limit. A Pod that does not exist yet may have any revision. */
+export const updatedBy = (pod: GuestPod | undefined, vacancies: readonly Vacancy[]) =>
+  vacancies
+    .filter((each) => each.isForRollout || revisionOf(each.old.pod) !== (pod && revisionOf(pod)))
+    .map(({ old }) => old);
+
 /** Returns the limit that a single Pod exceeds. */
 export function podExcess(group: TaskGroup, policy: JobPolicy): JobFault | undefined {
-  const excess = limitBelowOneTask(group, policy);
+  const excess = limitBelow('task', group, policy);
   if (excess === undefined) return undefined;
   const { path, name, needed, limit, where } = excess;
   const unreadable = unreadableQuota(path, policy);
@@ -44,7 +49,7 @@ export function uncheckedLimit(
   const resources = Object.fromEntries(
     claims.replaced.map((name) => [name, Number.MAX_SAFE_INTEGER]),
   );
-  const limit = limitBelowOneTask({ ...group, resources }, policy);
+  const limit = limitBelow('task', { ...group, resources }, policy);
   return (
     limit && {
       reason: 'Pending',

@@ -122,7 +122,8 @@ async function checkUpdate(
   const group = groupOf(kind, updated, { world, hash: template.hash, trial: checks.trial });
   const report = gatherRoleReport(world, kind, updated);
   const core = inOnePool(world, job, withoutGrowth(group, report));
-  const fault = decideJobFault(updated, core, gatherJobPolicy(world, keptRoleOf(report)));
+  const policy = gatherJobPolicy(world, keptRoleOf(report));
+  const fault = decideJobFault(updated, core, { ...policy, replaced: tasksOf(world, core.jobUid) });
   if (fault !== undefined) return fault;
   const { trial } = checks;
   return (trial?.kind === 'admitted' ? undefined : trial?.fault) ?? checks;

@@ -61,6 +61,7 @@ const faultOf = (
     tenancy: tenancyOf(roleTableOf(roles, quotas).roleOf, []),
     gangRoom: () => 0,
     hasPool: () => true,
+    poolOf: () => 'default',
     reserved: () => new Map(reserved.map((onAgent, at) => [`node-${at}`, onAgent])),
   });
 

@@ -204,7 +204,8 @@ function gatherRoleFacts(
     roleReport.starts ??
     (former && gatherRoleReport(world, kind, withTemplate(object, former.spec)).starts);
   const policy = gatherJobPolicy(world, keptRoleOf(roleReport));
-  const fault = decideJobFault(object, withoutGrowth(group, roleReport), policy);
+  const replaced = former || isUpdating(object) ? tasksOf(world, group.jobUid) : [];
+  const fault = decideJobFault(object, withoutGrowth(group, roleReport), { ...policy, replaced });
   const isFull = roleReport.excess === 'instances';
   const growthFault = isFull
     ? decideJobFault(object, group, gatherJobPolicy(world))?.message
