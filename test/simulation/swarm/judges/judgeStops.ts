@@ -193,7 +193,13 @@ function judgeOutcome(
     ({ uid }) => facts.recordOf({ metadata: { name: '', uid } }) ?? [],
   );
   // A MaintenanceWindow may drain a victim before the preemption evicts it.
-  const own = named.filter((record) => stopIntent(record) !== 'drain' || moves.length > 0);
+  const isDrained = (record: PodRecord) => stopIntent(record) === 'drain' && moves.length === 0;
+  // A move drains a job's task. If that task was preempted, another preemption has stopped it.
+  const isTakenByOther = (record: PodRecord) =>
+    record.kind === 'task' &&
+    stopIntent(record) === 'preempt' &&
+    moves.some(({ uid }) => uid === record.pod.metadata.uid);
+  const own = named.filter((record) => !isDrained(record) && !isTakenByOther(record));
   const firstMs = Math.min(...own.filter(stopIntent).map(({ stopped }) => stopped?.atMs ?? 0));
   if (firstMs === Infinity) return;
   const sinceMs = unseenSinceMs(facts, firstMs);
