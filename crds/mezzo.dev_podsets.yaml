@@ -976,6 +976,18 @@ spec:
                         description: Revision of its owner that the old Pod ran.
                         type: string
                         maxLength: 253
+                      ownerGroup:
+                        description: API group of the old Pod's controller.
+                        type: string
+                        maxLength: 253
+                      cause:
+                        description: How the old Pod left, such as update, eviction or drain.
+                        type: string
+                        maxLength: 32
+                      quotaKeptSince:
+                        description: Since when the old Pod's quota is kept. Absent if it may be taken.
+                        type: string
+                        maxLength: 64
                       agent:
                         description: Node on which capacity is reserved.
                         type: string

@@ -54,6 +54,15 @@ describe.each(Object.entries(CAUSES))('above a limit because of %s', (_name, cau
     expect(shop.images).toEqual(four('good:2'));
   });
 
+  test('a new leader replaces all instances that its predecessor has stopped', async () => {
+    const shop = await aboveLimit(cause);
+    shop.change({ image: 'good:2', update: { batchSize: 4 } });
+    await shop.until('all stop', () => shop.ready().length === 0);
+    shop.replaceOperator('two');
+    await shop.untilRolledOut('good:2');
+    expect(shop.images).toEqual(four('good:2'));
+  });
+
   test('an update may grow in a resource that has no limit', async () => {
     const shop = await aboveLimit(cause);
     shop.change({ template: template('1', '128Mi') });

@@ -66,6 +66,11 @@ export const SuccessorRecord = z.object({
   ),
   part: text(253, 'Part of the old Pod in its gang.').optional(),
   revision: text(253, 'Revision of its owner that the old Pod ran.').optional(),
+  ownerGroup: text(253, "API group of the old Pod's controller.").optional(),
+  cause: text(32, 'How the old Pod left, such as update, eviction or drain.').optional(),
+  quotaKeptSince: time(
+    "Since when the old Pod's quota is kept. Absent if it may be taken.",
+  ).optional(),
   agent: text(253, 'Node on which capacity is reserved.'),
   role: text(253, 'Role of the old Pod. Default: that of the PodSet.').optional(),
   tier: Tier.optional().describe('Tier of the old Pod. Default: that of the PodSet.'),

@@ -294,9 +294,9 @@ export interface Charge extends QuotaScope {
 
 /** The old task whose quota a successor takes over. */
 export interface Inherited extends Charge {
-  /** False for a guest that is not replaced by an update. Its quota is kept only within the limits. */
+  /** False for a task that is not replaced by an update. Its quota is kept only within the limits. */
   readonly mayPassLimit: boolean;
-  /** True if its Quota was over-committed when it was stopped. */
+  /** True if it exceeded a limit, with the other tasks, when it was stopped. */
   readonly wasOverCommitted: boolean;
 }
 

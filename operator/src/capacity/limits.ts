@@ -36,7 +36,7 @@ export interface Limit extends QuotaScope {
 export interface LimitUse {
   readonly roles: readonly RoleSpec[];
   used(limit: Limit): Resources;
-  /** True if the Quota that sets the limit is forced or over-committed. */
+  /** True if the Quota that sets the limit is forced, or the use exceeds the limit. */
   isOverCommitted(limit: Limit): boolean;
 }
 

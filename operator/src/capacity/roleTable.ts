@@ -307,11 +307,6 @@ export const byAge = ({ metadata: left }: KubeObject, { metadata: right }: KubeO
   comparePaths(left.creationTimestamp ?? '', right.creationTimestamp ?? '') ||
   comparePaths(left.name, right.name);
 
-/** True if the use exceeds a limit of the Quota, or the guarantees exceed the cluster's capacity. */
-export const reportsOverCommitted = ({ status }: QuotaObject): boolean =>
-  status?.conditions?.some((each) => each.type === 'OverCommitted' && each.status === 'True') ===
-  true;
-
 type Policies = Pick<World, 'roles' | 'quotas'>;
 
 export const gatherRoleTable = ({ roles, quotas }: Policies): RoleTable =>
@@ -322,7 +317,3 @@ export function quotasOver(world: Policies, role: string): QuotaObject[] {
   const { quotaOf } = gatherRoleTable(world);
   return pathAndAncestors(role).flatMap((path) => quotaOf.get(path as RolePath) ?? []);
 }
-
-/** True if the Quota of the role, or of an ancestor, has the condition `OverCommitted`. */
-export const isOverCommitted = (world: Policies, role: string): boolean =>
-  quotasOver(world, role).some(reportsOverCommitted);

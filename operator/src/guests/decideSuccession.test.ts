@@ -41,3 +41,15 @@ test.each<Row>([
     unneeded: isHeld ? [] : vacancies,
   });
 });
+
+test.each([
+  { replicas: 1, isHeld: true },
+  { replicas: 0, isHeld: false },
+])('a stored vacancy, which has no labels, follows the size of its part: %j', (row) => {
+  const pod = podOf('RayCluster', 'old');
+  const old = { pod: { ...pod, guest: { ...pod.guest, gang: { part: 'gpu worker' } } } };
+  const vacancies = [{ jobKey: KEY, instance: 2, old: old as unknown as Vacancy['old'] }];
+  const owner = ownerOf({ workerGroupSpecs: [{ groupName: 'gpu', replicas: row.replicas }] });
+  const plan = decideSuccession({ key: KEY, ofOwner: membersAmong([]), vacancies, owner });
+  expect(plan.unneeded).toEqual(row.isHeld ? [] : vacancies);
+});

@@ -142,8 +142,8 @@ function wantedVacancies(
   const filled = new Map([...ofPart].map(([key, pods]) => [key, pods.length]));
   return vacancies.filter(({ old: { pod } }) => {
     const gang = kind.gangOf(owner, pod.metadata);
-    const part = gang?.parts.find(({ name }) => name === gang.part);
-    // A stored vacancy lacks the labels that name its part, and stays until its hold expires.
+    // A stored vacancy has its part, but not the labels that name it.
+    const part = gang?.parts.find(({ name }) => name === (gang.part ?? pod.guest?.gang?.part));
     if (gang === undefined || part === undefined) return true;
     const key = `${pod.guest?.set} ${part.name}`;
     const count = (filled.get(key) ?? 0) + 1;

@@ -1,8 +1,11 @@
 import { type AgentId, agentId, rolePath } from '../../../common/model/ids.ts';
+import { memoize } from '../../../common/model/memo.ts';
 import { poolOf } from '../../../common/model/pools.ts';
 import {
   add,
   amountOf,
+  capTo,
+  fits,
   isEmpty,
   NO_RESOURCES,
   type Resources,
@@ -20,7 +23,7 @@ import type {
   Inherited,
   RoleSpec,
 } from '../allocator/types.ts';
-import { isLaunchCached, ledgerOf } from '../capacity/ledger.ts';
+import { isLaunchCached, ledgerOf, liveTaskOf } from '../capacity/ledger.ts';
 import {
   chargeOf,
   chargeOn,
@@ -30,10 +33,11 @@ import {
   type LimitUse,
   scopeKey,
   tierExcessSentence,
+  totalChargeOf,
 } from '../capacity/limits.ts';
 import { poolOfAgentOrDefault } from '../capacity/poolBook.ts';
 import { promisedIn, type QuotaLedger } from '../capacity/quotaLedger.ts';
-import { gatherRoleTable, reportsOverCommitted } from '../capacity/roleTable.ts';
+import { gatherRoleTable } from '../capacity/roleTable.ts';
 import { inChargeOrder, taskAllocation } from '../capacity/snapshot.ts';
 import type { World } from '../runtime/world.ts';
 import { agentOfPod } from '../tasks/agentOfPod.ts';
@@ -89,9 +93,25 @@ export class LimitSums implements LimitUse {
     return this.#sums.get(key) ?? NO_RESOURCES;
   }
 
-  isOverCommitted({ role }: Limit): boolean {
-    const quota = gatherRoleTable(this.#sources.world).quotaOf.get(rolePath(role));
-    return quota !== undefined && (quota.spec.force === true || reportsOverCommitted(quota));
+  isOverCommitted(limit: Limit): boolean {
+    const quota = gatherRoleTable(this.#sources.world).quotaOf.get(rolePath(limit.role));
+    const used = this.used(limit);
+    return quota?.spec.force === true || !fits(used, capTo(used, limit.amounts));
+  }
+
+  /** True if tasks that stop, or have ended, could not all start again as new work. */
+  lacksQuota(old: readonly (Charge & { agent: AgentId; pod: Pick<Pod, 'metadata'> })[]): boolean {
+    const { nodes, pods } = this.#sources.world;
+    const tasks = old.map((task) => ({ ...task, pool: poolOfAgentOrDefault(nodes, task.agent) }));
+    const ended = tasks.filter(({ pod: { metadata } }) => {
+      const pod = pods.get(metadata);
+      return !(pod && pod.metadata.uid === metadata.uid && liveTaskOf(pod));
+    });
+    const total = memoize((limit: Limit) => add(this.used(limit), totalChargeOf(ended, limit)));
+    return tasks.some((task) => {
+      const used = (limit: Limit) => subtract(total(limit), chargeOf(task, limit));
+      return findOverrun({ roles: this.roles, used, isOverCommitted: () => false }, task);
+    });
   }
 
   /** Returns what a task adds to the sums. The pool of a task without a node is not known yet. */

@@ -40,7 +40,6 @@ export interface Observation {
   readonly pending: Demand | undefined;
   /** True if Mezzo takes the old task's room and quota for other work. */
   readonly isVictim: boolean;
-  readonly isOverCommitted: boolean;
   /** True if the gang has no tasks and looks for room as a whole. Its members keep only quota. */
   readonly isGangIdle: boolean;
   /** True if the old node does not suit the pending successor, or the Pod that a rollback would bring back. */
@@ -176,8 +175,8 @@ function nextState(replacement: Replacement, seen: Observation): ReplacementStat
 }
 
 /** True if Mezzo has taken the room of an evicted task, or if its successor must queue. */
-const mustQueue = ({ cause }: Replacement, seen: Observation): boolean =>
-  CAUSES[cause].isEvicted && (seen.isVictim || seen.isOverCommitted);
+const mustQueue = ({ cause, wasOverCommitted }: Replacement, seen: Observation): boolean =>
+  CAUSES[cause].isEvicted && (seen.isVictim || wasOverCommitted);
 
 function isOverForJob(replacement: Replacement, seen: Observation): boolean {
   const [{ old, cause, state }, { workload, pending }] = [replacement, seen];

@@ -46,6 +46,7 @@ const decide = ({ room = 'AB', facts, ...more }: Case) =>
       jobKey: 'key',
       old: JOB,
       stoppedMs: 0,
+      stoppedAtMs: 0,
       wasOverCommitted: false,
       cause: 'update',
       successor: successor(2),
@@ -60,7 +61,6 @@ const decide = ({ room = 'AB', facts, ...more }: Case) =>
       workload: undefined,
       pending: undefined,
       isVictim: false,
-      isOverCommitted: false,
       isGangIdle: false,
       isClosedTo: () => false,
       pool: 'p',
@@ -92,8 +92,8 @@ test.each<Case & { hold?: [keyof typeof PURPOSES, string, number]; promised?: nu
   { when: 'a guest changes its role', old: GUEST, facts: { workload: ranked({ role: 'other' }) }, hold: ['keptRoom', 'A', 1] },
   { when: 'a guest could not use its capacity', old: GUEST, ...UNUSABLE, heir: 'new', hold: ['predecessor', 'A', 1] },
   { when: "a guest's quota has lapsed", old: GUEST, room: 'A', hasLapsed: true, hold: ['keptRoom', 'A', 1] },
-  { when: "a guest's role is over-committed", old: GUEST, room: 'A', facts: { isOverCommitted: true }, hold: ['keptRoom', 'A', 1] },
-  { when: 'that guest is in an update', old: GUEST, room: 'A', facts: { isOverCommitted: true, hasOtherRevision: true }, hold: ['predecessor', 'A', 1] },
+  { when: "a guest's role is over-committed", old: GUEST, room: 'A', wasOverCommitted: true, hold: ['keptRoom', 'A', 1] },
+  { when: 'that guest is in an update', old: GUEST, room: 'A', wasOverCommitted: true, facts: { hasOtherRevision: true }, hold: ['predecessor', 'A', 1] },
   { when: 'a guest was evicted for a larger heir', old: GUEST, heir: 'new', facts: { pending: pendingWith(3) }, hold: ['predecessor', 'A', 1], promised: 3 },
   { when: 'a replica has no capacity', old: GUEST, room: '', promised: 2 },
   { when: 'it has another tier as well', old: GUEST, room: '', facts: { workload: ranked({ tier: 'production' }) } },
@@ -117,11 +117,13 @@ test.each<Case & { replaces?: object; mayPassLimit?: boolean; movedPod?: string 
   { when: 'the old task has ended', replaces: WHOLE_QUOTA, mayPassLimit: true },
   { when: 'it was evicted, and still stops', cause: 'drain', ...STOPPING, replaces: WHOLE_QUOTA, movedPod: 'old' },
   { when: 'its quota has lapsed', hasLapsed: true, replaces: ONLY_ROOM },
-  { when: "a guest's role is over-committed", old: GUEST, facts: { isOverCommitted: true }, replaces: ONLY_ROOM, mayPassLimit: false },
+  { when: "a guest's role is over-committed", old: GUEST, wasOverCommitted: true, replaces: ONLY_ROOM, mayPassLimit: false },
+  { when: 'a guest is deleted within its limits', old: GUEST, replaces: WHOLE_QUOTA, mayPassLimit: false },
+  { when: 'a task is evicted within its limits', cause: 'eviction', replaces: WHOLE_QUOTA, mayPassLimit: false, movedPod: 'old' },
   { when: 'it is only presumed', cause: 'presumed' },
   { when: 'it had another role', facts: { workload: ranked({ role: 'other' }) } },
 ])('the quota that a successor takes over if $when', ({ replaces, mayPassLimit, movedPod, ...row }) => {
   const { request } = decide(row);
   expect([request?.replaces, request?.movedPod]).toEqual([replaces, movedPod]);
-  expect(request?.inherits).toEqual(mayPassLimit === undefined ? undefined : { role: 'web', tier: 'preemptible', pool: 'p', resources: ONE, revocable: {}, reserved: {}, mayPassLimit, wasOverCommitted: false });
+  expect(request?.inherits).toEqual(mayPassLimit === undefined ? undefined : { role: 'web', tier: 'preemptible', pool: 'p', resources: ONE, revocable: {}, reserved: {}, mayPassLimit, wasOverCommitted: row.wasOverCommitted ?? false });
 });

@@ -88,9 +88,13 @@ function requestOf(
   return { ...part, resources: NO_RESOURCES };
 }
 
-/** If its role is over-committed, a guest passes its quota on only in an update. */
-const keepsQuota = ({ old, hasLapsed }: Replacement, facts: SuccessorFacts): boolean =>
-  !hasLapsed && (!old.pod.guest || !facts.isOverCommitted || facts.hasOtherRevision);
+/** An undo is an update too, although its Pod has the revision of the old one. */
+const isUpdate = ({ old, cause, isForRollout = false }: Replacement, facts: SuccessorFacts) =>
+  old.pod.guest ? facts.hasOtherRevision || isForRollout : !CAUSES[cause].isEvicted;
+
+/** Above a limit, a task passes its quota on only in an update. */
+const keepsQuota = (replacement: Replacement, facts: SuccessorFacts): boolean =>
+  !replacement.hasLapsed && (!replacement.wasOverCommitted || isUpdate(replacement, facts));
 
 /** Returns what a successor of this rank takes over from its old task. */
 function quotaFrom(
@@ -102,10 +106,10 @@ function quotaFrom(
   const quota = cause === 'presumed' ? undefined : replacedBy(rank, old);
   if (quota === undefined) return {};
   const { agent, role, tier, resources, revocable, reserved } = old;
-  const mayPassLimit = keepsQuota(replacement, facts);
-  const replaces = mayPassLimit ? quota : { agent, unreserved: quota.unreserved };
+  const replaces = keepsQuota(replacement, facts) ? quota : { agent, unreserved: quota.unreserved };
   if (hasLapsed || state.endedMs === undefined) return { replaces };
   const charge = { role, tier, pool: facts.pool, resources, revocable, reserved };
+  const mayPassLimit = isUpdate(replacement, facts);
   return { replaces, inherits: { ...charge, mayPassLimit, wasOverCommitted } };
 }
 

@@ -4,7 +4,6 @@ import { fits } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
 import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
-import { isOverCommitted } from '../../capacity/roleTable.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import { allocationsOn } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
@@ -26,7 +25,7 @@ import type { ReplacementTable } from './replacementTable.ts';
 import { revisionOf } from './storedReplacements.ts';
 
 export interface FactSources extends ReplacementSources {
-  readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent'>;
+  readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent' | 'limits'>;
   readonly all: ReplacementTable;
 }
 
@@ -59,7 +58,6 @@ export function gatherSuccessorFacts(
     workload,
     pending,
     isVictim,
-    isOverCommitted: isOverCommitted(world, old.role),
     isGangIdle: isGangIdle(world, replacement, workload),
     pool: poolOfAgentOrDefault(world.nodes, old.agent),
     hasOtherRevision: next !== undefined && revisionOf(next) !== revisionOf(old.pod),

@@ -128,5 +128,3 @@ export class HoldTable {
 
 /** The topic of all Roles and Quotas. */
 export const QUOTAS = '/quotas';
-/** The topic of which roles are over-committed. */
-export const OVER_COMMITTED = '/overCommitted';

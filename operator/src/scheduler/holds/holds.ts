@@ -30,7 +30,6 @@ import { entryOf, lazy, memoizeInKey } from '../../../../common/model/memo.ts';
 import { resourcesOf, subtract } from '../../../../common/model/resources.ts';
 import { isSameList } from '../../capacity/changes.ts';
 import { type Hold, type HoldTarget, holdKey, PURPOSES } from '../../capacity/hold.ts';
-import { reportsOverCommitted } from '../../capacity/roleTable.ts';
 import { isUsed } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
@@ -47,7 +46,7 @@ import { gatherEndedHolds } from './endedHolds.ts';
 import { GatheredHolds } from './gatheredHolds.ts';
 import { gatherMissedVacancies } from './gatherMissedVacancies.ts';
 import { type Decided, HoldBook, type HoldRequest, type HoldSource } from './holdBook.ts';
-import { HoldTable, OVER_COMMITTED, QUOTAS } from './holdTable.ts';
+import { HoldTable, QUOTAS } from './holdTable.ts';
 import { moveHolds } from './moveHolds.ts';
 import { preemptionHolds } from './preemptionHolds.ts';
 import type { ReplacementSources } from './replacements.ts';
@@ -62,7 +61,7 @@ export interface HoldsOptions extends ReplacementSources {
   readonly onRelease?: () => void;
   readonly allocation: () => Pick<
     AllocationState,
-    'agent' | 'watchAgents' | 'launches' | 'lastFigures' | 'snapshot' | 'unspent'
+    'agent' | 'watchAgents' | 'launches' | 'lastFigures' | 'snapshot' | 'unspent' | 'limits'
   >;
 }
 
@@ -147,6 +146,8 @@ export class Holds {
     this.#inheritedAtMs = clock.nowMs();
     for (const id of gatherEndedHolds(world, workloads)) this.#ended.set(id, {});
     this.#version += 1;
+    // The sums of a standby lack the Reservations.
+    if (world.reservations.size > 0) allocation().snapshot();
     successors.inherit();
     this.#doubted = new Set(this.requests().map(waiterKey));
     const awayFromMs = timeOf(formerRenewal);
@@ -295,12 +296,6 @@ export class Holds {
     this.#lists = { holds: [], requests: [], allRequests: [] };
     allocation().watchAgents((agent) => table.touch(agent));
     for (const cache of [world.roles, world.quotas]) cache.track(() => table.touch(QUOTAS));
-    world.quotas.track((...versions) => {
-      const [before, after] = versions.map(
-        (each) => each && reportsOverCommitted(each) && each.spec.role,
-      );
-      if (before !== after) table.touch(OVER_COMMITTED);
-    });
     world.pods.track((...versions) => {
       for (const pod of table.isEmpty ? [] : versions.filter((each) => each !== undefined)) {
         table.touch(cacheKey(pod.metadata));

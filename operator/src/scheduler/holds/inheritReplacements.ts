@@ -9,7 +9,7 @@ import { killRequestedMs } from '../../tasks/podTimes.ts';
 import { isReplaced } from '../../tasks/successor.ts';
 import { chargedTaskOf } from '../../tasks/taskView.ts';
 import { TIME_LIMITS } from './decideReplacement.ts';
-import { CAUSES, type Replacement, renumbered } from './replacement.ts';
+import { CAUSES, isCause, type Replacement, renumbered } from './replacement.ts';
 import type { ReplacementSources, Replacements } from './replacements.ts';
 import type { Entry, ReplacementTable } from './replacementTable.ts';
 import { type OldTask, oldTasksIn } from './storedReplacements.ts';
@@ -26,7 +26,8 @@ export function inheritReplacements(replacements: Replacements, sources: Replace
   // come later to delete that replacement.
   for (const pod of [...old.toSorted(byGeneration), ...others]) replacements.see(pod);
   for (const entry of all.list()) if (mayBeTaken(world, entry.replacement)) all.delete(entry);
-  markLapsed(all, others, sources);
+  markLapsed(all, others, world);
+  markOverCommitted(all, sources);
 }
 
 /**
@@ -53,9 +54,9 @@ function inheritStored(replacements: Replacements, { world, clock }: Replacement
     if (!isRecent || (CAUSES[cause].isEvicted && key)) continue;
     all.add(key ? renumbered(replacement, key) : replacement);
   }
-  for (const { jobKey, old } of stored)
+  for (const { jobKey, old, cause = '' } of stored)
     if (!all.get({ jobKey, instance: old.instance }))
-      replacements.begin({ jobKey, old, successor: old, cause: 'update' });
+      replacements.begin({ jobKey, old, successor: old, cause: isCause(cause) ? cause : 'update' });
 }
 
 /** Call this last, because a drained Pod that still exists says more than its record. */
@@ -70,8 +71,8 @@ export function inheritDrained(replacements: Replacements, sources: ReplacementS
 }
 
 /** True if the former leader may have evicted the guest, because it then took Pods of the PodSet. */
-function mayBeTaken({ podSets }: World, { old: { pod }, cause }: Replacement): boolean {
-  if (!CAUSES[cause].isEvicted || pod.guest === undefined) return false;
+function mayBeTaken({ podSets }: World, { old: { pod, stored }, cause }: Replacement): boolean {
+  if (!CAUSES[cause].isEvicted || pod.guest === undefined || stored) return false;
   const { status } = podSets.get({ ...pod.metadata, name: pod.guest.set }) ?? {};
   const { preempted = [], moves = [], gang } = status ?? {};
   const fromMs = (killRequestedMs(pod) ?? 0) - TIME_LIMITS.stepMs;
@@ -82,7 +83,7 @@ function mayBeTaken({ podSets }: World, { old: { pod }, cause }: Replacement): b
  * The former leader may have let a hold expire, so other tasks may have taken an old task's quota.
  * It therefore lapses if any task has started under the same Quota since the old task ended.
  */
-function markLapsed(all: ReplacementTable, pods: Pod[], { world, clock }: ReplacementSources) {
+function markLapsed(all: ReplacementTable, pods: Pod[], world: World) {
   const entries = all.list();
   const live = pods
     .filter(mayHaveTakenQuota(entries))
@@ -92,8 +93,7 @@ function markLapsed(all: ReplacementTable, pods: Pod[], { world, clock }: Replac
   const left = entries.map((each) => each.replacement.old).filter(({ pod }) => pod.guest);
   const starts = [...lastStartsByRole([...live, ...left])];
   for (const entry of entries) {
-    const { old, stoppedMs } = entry.replacement;
-    const stoppedAtMs = clock.nowMs() - (clock.monotonicMs() - stoppedMs);
+    const { old, stoppedAtMs } = entry.replacement;
     const endedAtMs = endOf(old) ?? (isGone(world, old) ? stoppedAtMs : 0);
     const hasLapsed =
       (old.terminal || isGone(world, old)) &&
@@ -101,6 +101,17 @@ function markLapsed(all: ReplacementTable, pods: Pod[], { world, clock }: Replac
         starts.some(([other, atMs]) => isWithin(other, spec.role) && atMs >= endedAtMs),
       );
     all.update(entry, { ...entry.replacement, hasLapsed });
+  }
+}
+
+/** The former leader saw a workload's old tasks in the sums together, so ask about them together. */
+function markOverCommitted(all: ReplacementTable, { allocation }: ReplacementSources): void {
+  const kept = all.list().filter(({ replacement }) => !replacement.hasLapsed);
+  for (const entries of Map.groupBy(kept, ({ jobKey }) => jobKey).values()) {
+    const old = entries.map(({ replacement }) => replacement.old);
+    if (!allocation().limits.lacksQuota(old)) continue;
+    for (const entry of entries)
+      all.update(entry, { ...entry.replacement, wasOverCommitted: true });
   }
 }
 

@@ -25,6 +25,8 @@ export const CAUSES = {
   lostInDrain: { isEvicted: true,  isDrained: true,  isLost: true },
 } as const;
 
+export const isCause = (name: string): name is keyof typeof CAUSES => Object.hasOwn(CAUSES, name);
+
 /** `decideReplacement.ts` draws the transitions. The times say when this leader first saw each step. */
 export type ReplacementState =
   | { readonly kind: 'stopping'; readonly endedMs?: undefined }
@@ -41,13 +43,14 @@ export interface RoomCheck {
   readonly promise?: PromisedStart | undefined;
 }
 
-/** The replacement of one old task by a successor. Times are monotonic, except for `dueMs`. */
+/** The replacement of one old task by a successor. Times are monotonic, except for `stoppedAtMs` and `dueMs`. */
 export interface Replacement {
   readonly jobKey: string;
   /** The old task, as it was when it was first seen stopping, at `stoppedMs`. */
   readonly old: OldTask;
   readonly stoppedMs: number;
-  /** True if the old task's role was over-committed at that time. */
+  readonly stoppedAtMs: number;
+  /** True if the old task exceeded a limit, with the other tasks, at that time. */
   readonly wasOverCommitted: boolean;
   readonly cause: keyof typeof CAUSES;
   readonly successor: Successor;
@@ -73,10 +76,10 @@ export const isOfService = ({ old: { pod } }: Replacement): boolean =>
 
 /**
  * True while a drain has left the successor without room. It then keeps its quota, because another
- * node may join, or the old one return. A stored record does not say how its Pod left.
+ * node may join, or the old one return.
  */
-export const awaitsNode = ({ cause, old, lastCheck }: Replacement): boolean =>
-  lastCheck?.isRoomless === true && (CAUSES[cause].isDrained || old.stored !== undefined);
+export const awaitsNode = ({ cause, lastCheck }: Replacement): boolean =>
+  lastCheck?.isRoomless === true && CAUSES[cause].isDrained;
 
 /** True if a guest without room keeps its quota: after a drain, or until its successor has had time to start. */
 export const mayKeepOnlyQuota = (replacement: Replacement): boolean =>

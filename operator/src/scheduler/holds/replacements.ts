@@ -1,11 +1,13 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import { MAX_INDEX } from '../../../../common/model/indexRanges.ts';
+import { parseJobKey } from '../../../../common/model/keys.ts';
 import { fits, type Resources } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { holdKey, PURPOSES } from '../../capacity/hold.ts';
-import { isOverCommitted, quotasOver } from '../../capacity/roleTable.ts';
+import { quotasOver } from '../../capacity/roleTable.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
 import { neverRuns } from '../../tasks/agentOfPod.ts';
@@ -31,6 +33,7 @@ export type OldGuest = OldTask & { readonly jobKey: string | undefined };
 export interface ReplacementSources {
   readonly world: World;
   readonly clock: Clock;
+  readonly allocation: () => Pick<AllocationState, 'limits'>;
   /** True if this process has evicted the Pod with this uid. */
   readonly hasEvicted?: (uid: string) => boolean;
   /** Returns the instances of jobs that a former leader knew as drained, with `old` if they keep quota. */
@@ -59,7 +62,8 @@ export class Replacements {
   constructor(sources: ReplacementSources, all: ReplacementTable) {
     this.all = all;
     this.#sources = sources;
-    sources.world.pods.subscribe((event) => {
+    // `inheritReplacements` reads the Pods that exist already.
+    sources.world.pods.subscribeToChanges((event) => {
       if (isNews(event)) this.see(event.object, event.kind === 'modified');
     });
   }
@@ -72,9 +76,10 @@ export class Replacements {
   }
 
   begin(facts: Terms & Pick<Replacement, 'jobKey' | 'old' | 'successor'>): void {
-    const stoppedMs = this.#sources.clock.monotonicMs();
-    const wasOverCommitted = isOverCommitted(this.#sources.world, facts.old.role);
-    this.all.add({ ...facts, stoppedMs, wasOverCommitted, state: { kind: 'stopping' } });
+    const { clock, allocation } = this.#sources;
+    const times = { stoppedMs: clock.monotonicMs(), stoppedAtMs: clock.nowMs() };
+    const wasOverCommitted = allocation().limits.lacksQuota([facts.old]);
+    this.all.add({ ...facts, ...times, wasOverCommitted, state: { kind: 'stopping' } });
   }
 
   /**
@@ -102,7 +107,7 @@ export class Replacements {
       isReplaced(pod) ||
       isTakenFromJob(pod) ||
       leavesRoom(pod) ||
-      hasFailedWithoutQuota(this.#sources.world, pod)
+      hasFailedWithoutQuota(this.#sources, pod)
     );
   }
 
@@ -113,7 +118,7 @@ export class Replacements {
     const isStale = !hasJustChanged && this.#isStale(pod);
     if (isStale || !this.isOld(pod)) this.#complete(old, jobKey);
     else if (leavesRoom(pod)) this.#seeVacancy(old);
-    else if (isTakenFromJob(pod) && !hasFailedWithoutQuota(this.#sources.world, pod)) {
+    else if (isTakenFromJob(pod) && !hasFailedWithoutQuota(this.#sources, pod)) {
       if (this.#leavesAnything(old))
         this.begin({ jobKey, old, successor: old, ...evictionOf(pod) });
     } else {
@@ -152,7 +157,7 @@ export class Replacements {
   #isStale(pod: Pod): boolean {
     const isTaken = leavesRoom(pod) ? isTakenGuest(pod) : isTakenFromJob(pod);
     if (!isTaken || CAUSES[evictionOf(pod).cause].isDrained) return false;
-    if (hasFailedWithoutQuota(this.#sources.world, pod)) return false;
+    if (hasFailedWithoutQuota(this.#sources, pod)) return false;
     const lostAtMs = isLostWithNode(pod) ? killRequestedMs(pod) : undefined;
     const endedAtMs = chargedTaskOf(pod)?.terminalAtMs ?? lostAtMs ?? Infinity;
     const { holdMs } = ownerKindOf(pod.guest?.owner).succession;
@@ -213,5 +218,9 @@ const hasEnded = (pod: Pod): boolean =>
   pod.metadata.deletionTimestamp === undefined &&
   chargedTaskOf(pod)?.terminal === true;
 
-const hasFailedWithoutQuota = (world: World, pod: Pod): boolean =>
-  hasEnded(pod) && isOverCommitted(world, chargedTaskOf(pod)?.role ?? '');
+/** Only a service has updates. */
+function hasFailedWithoutQuota({ allocation }: ReplacementSources, pod: Pod): boolean {
+  const task = hasEnded(pod) ? chargedTaskOf(pod) : undefined;
+  if (task?.jobKey === undefined || parseJobKey(task.jobKey).kind !== 'ServiceJob') return false;
+  return allocation().limits.lacksQuota([task]);
+}

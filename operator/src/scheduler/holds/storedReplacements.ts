@@ -8,12 +8,14 @@ import type { z } from 'zod';
 import { type Guest, type GuestGang, podSetKeyOf } from '../../../../common/model/guest.ts';
 import { agentId, rolePath } from '../../../../common/model/ids.ts';
 import { selects } from '../../../../common/model/labelSelector.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import { MAX_STORED_BUDGETS, type SuccessorRecord } from '../../../../common/schema/crd/podSet.ts';
-import { ROLLOUT_HASH } from '../../../../common/schema/guestOwner.ts';
+import { controllerOf, ROLLOUT_HASH } from '../../../../common/schema/guestOwner.ts';
 import type { DisruptionBudget } from '../../../../common/schema/kubeObjects.ts';
 import type { PodSetObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
 import { POD_TEMPLATE_HASH } from '../../tasks/jobOfPod.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
 import { isUserBudget } from '../../tasks/rules/jobBudget.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
@@ -28,7 +30,7 @@ export interface OldTask
   readonly generation?: number;
   readonly createdAtMs?: number;
   /** Set if the task was read from a record. `pod` then lacks its labels. */
-  readonly stored?: Pick<StoredSuccessor, 'budgets'>;
+  readonly stored?: Pick<StoredSuccessor, 'budgets' | 'ownerGroup'>;
   readonly pod: {
     readonly metadata: TaskView['pod']['metadata'];
     readonly guest?:
@@ -47,6 +49,9 @@ export const revisionOf = ({ metadata }: Pick<OldTask['pod'], 'metadata'>): stri
   metadata.labels?.[REVISION] ??
   metadata.labels?.[POD_TEMPLATE_HASH] ??
   metadata.labels?.[ROLLOUT_HASH];
+
+export const ownerGroupOf = (old: Pick<OldTask, 'pod' | 'stored'> | undefined) =>
+  old?.stored?.ownerGroup ?? (old && controllerOf(old.pod)?.apiVersion.split('/')[0]);
 
 const budgetsBeside = ({ pod }: OldTask, all: readonly DisruptionBudget[]) =>
   all.filter((each) => each.metadata.namespace === pod.metadata.namespace && isUserBudget(each));
@@ -72,7 +77,12 @@ export function isProtected(old: OldTask, all: readonly DisruptionBudget[]): boo
 }
 
 export const storedSuccessorOf = (
-  old: OldTask,
+  {
+    old,
+    cause,
+    hasLapsed,
+    stoppedAtMs,
+  }: { old: OldTask; cause: string; hasLapsed?: boolean; stoppedAtMs: number },
   budgets: readonly DisruptionBudget[],
 ): StoredSuccessor => ({
   pod: old.pod.metadata.name,
@@ -80,6 +90,9 @@ export const storedSuccessorOf = (
   instance: old.instance,
   revision: revisionOf(old.pod),
   part: old.pod.guest?.gang?.part,
+  ownerGroup: ownerGroupOf(old),
+  cause,
+  quotaKeptSince: hasLapsed ? undefined : isoTime(stoppedAtMs),
   agent: old.agent,
   role: old.role,
   tier: old.tier,
@@ -89,7 +102,7 @@ export const storedSuccessorOf = (
   budgets: budgetNamesOf(old, budgets),
 });
 
-/** Returns the old tasks that a PodSet records. Their end time is unknown, and is set to 0. */
+/** Returns the old tasks that a PodSet records. They count as ended since their quota is kept, or else since 0. */
 export function oldTasksIn({ metadata, spec, status }: PodSetObject) {
   const { namespace = '', name: set } = metadata;
   const jobKey = podSetKeyOf(namespace, set);
@@ -114,8 +127,8 @@ export function oldTasksIn({ metadata, spec, status }: PodSetObject) {
       resources: parseResources(stored.resources),
       revocable: parseResources(stored.revocable),
       terminal: true,
-      terminalAtMs: 0,
+      terminalAtMs: timeOf(stored.quotaKeptSince) ?? 0,
     };
-    return { jobKey, old };
+    return { jobKey, old, cause: stored.cause };
   });
 }

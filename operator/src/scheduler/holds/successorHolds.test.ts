@@ -29,7 +29,12 @@ function afterLostZone() {
     clock,
     launcher: { follow: () => undefined },
     workloads: { get, preempting: () => [], gathering: () => [] },
-    allocation: () => ({ watchAgents: () => undefined, launches: () => [], unspent }),
+    allocation: () => ({
+      watchAgents: () => undefined,
+      launches: () => [],
+      unspent,
+      limits: { lacksQuota: () => false },
+    }),
   } as unknown as HoldsOptions);
   all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '600' } });
   for (let at = 0; at < 600; at += 1)

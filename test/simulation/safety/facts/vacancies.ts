@@ -39,11 +39,22 @@ export class Vacancies {
     const isPredecessor = (other: PodRecord): boolean =>
       name === undefined
         ? slotOf(other) === slotOf(launched)
-        : deploymentOf(other) === name && revisionOf(other) !== revisionOf(launched);
+        : deploymentOf(other) === name && this.#isUpdate(other, launched);
     const old = [...this.#bySlot.values()].findLast(isPredecessor);
     if (old !== undefined) this.#bySlot.delete(slotOf(old));
-    // Only a new revision shows that a StatefulSet has deleted its Pod for an update.
-    return old?.kind === 'guest' && revisionOf(old) === revisionOf(launched) ? undefined : old;
+    return old?.kind === 'guest' && !this.#isUpdate(old, launched) ? undefined : old;
+  }
+
+  /**
+   * Only another revision shows that a guest was deleted for an update. After an undo, that is the
+   * revision of a Pod that has waited at the gate since the guest was stopped.
+   */
+  #isUpdate(old: PodRecord, launched: PodRecord): boolean {
+    const leftMs = old.stopped?.atMs ?? old.endedMs ?? Infinity;
+    const waited = this.#facts
+      .podsOf(old.owner ?? '')
+      .filter(({ placed, endedMs }) => (placed?.atMs ?? endedMs ?? Infinity) >= leftMs);
+    return [launched, ...waited].some((other) => revisionOf(other) !== revisionOf(old));
   }
 
   /** Forgets the old tasks whose quota another launch has used. */
