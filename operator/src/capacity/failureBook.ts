@@ -53,6 +53,9 @@ const NONE: ReadonlyMap<string, number> = new Map();
  * One failure says little about an agent, so a retry only prefers the others. It avoids the agent if
  * the last two Pods there have both failed, whatever their jobs. That misses an agent whose GPUs are
  * broken while other Pods succeed, so a retry also avoids an agent on which its job has failed twice.
+ *
+ * The Pods of a Kubernetes Job share their retries. If a Job of many hours went back to a broken agent
+ * once an hour, it would use them up. So its repeated failures last until an hour after its last success.
  */
 export class FailureBook {
   readonly #pods: CacheReader<Pod>;
@@ -60,6 +63,8 @@ export class FailureBook {
   readonly #byJob = new BoundedMap<string, readonly Failure[]>(MAX_WORKLOADS);
   /** The last two ends on each agent, the older one first. */
   readonly #byAgent = new BoundedMap<string, readonly End[]>(MAX_AGENTS);
+  /** The last success of each Kubernetes Job, by its UID. */
+  readonly #succeededMs = new BoundedMap<string | undefined, number>(MAX_WORKLOADS);
 
   constructor(pods: CacheReader<Pod>, clock: Clock) {
     this.#pods = pods;
@@ -71,7 +76,8 @@ export class FailureBook {
       const task = chargedTaskOf(pod);
       if (task === undefined) return;
       const atMs = Math.min(clock.nowMs(), (before ? undefined : task.terminalAtMs) ?? Infinity);
-      if (outcome !== 'succeeded') this.#add(task, atMs);
+      if (outcome === 'succeeded') this.#addSuccess(task, atMs);
+      else this.#add(task, atMs);
       if (outcome !== 'refused') this.#addEnd(task, atMs, outcome === 'failed');
     });
   }
@@ -113,14 +119,28 @@ export class FailureBook {
 
   #recent(jobUid: string): readonly Failure[] {
     const nowMs = this.#clock.nowMs();
-    return this.#byJob.get(jobUid)?.filter(({ untilMs }) => untilMs > nowMs) ?? [];
+    return (this.#byJob.get(jobUid) ?? [])
+      .map((failure) => this.#renewed(failure))
+      .filter(({ untilMs }) => untilMs > nowMs);
+  }
+
+  #renewed(failure: Failure): Failure {
+    const succeededMs = failure.isRepeated ? (this.#succeededMs.get(failure.ownerUid) ?? 0) : 0;
+    return succeededMs > failure.atMs ? { ...failure, untilMs: succeededMs + MEMORY_MS } : failure;
+  }
+
+  #addSuccess(task: TaskView, atMs: number): void {
+    if (!task.pod.guest || !isRetried(task)) return;
+    const ownerUid = controllerOf(task.pod)?.uid;
+    this.#succeededMs.set(ownerUid, Math.max(atMs, this.#succeededMs.get(ownerUid) ?? 0));
   }
 
   #add(task: TaskView, atMs: number): void {
     const { jobUid, instance, agent, createdAtMs, pod } = task;
     const untilMs = atMs + MEMORY_MS;
-    if (jobUid === undefined || untilMs <= this.#clock.nowMs()) return;
-    const [known, podUid] = [this.#recent(jobUid), pod.metadata.uid];
+    if (jobUid === undefined) return;
+    // Expired failures stay, because a success may renew them. A new process reads them in any order.
+    const [known, podUid] = [this.#byJob.get(jobUid) ?? [], pod.metadata.uid];
     if (known.some((other) => other.podUid === podUid)) return;
     // A creation time is rounded down to seconds.
     const fromMs = Math.max(createdAtMs + 1000, atMs - AFTERMATH_MS);
@@ -128,14 +148,18 @@ export class FailureBook {
     const ownerUid = controllerOf(pod)?.uid;
     const added = { podUid, ownerUid, instance, agent, atMs, untilMs, isFirst };
     const isAlike = (other: Failure): boolean =>
-      other.agent === agent && other.ownerUid === ownerUid && other.isRetried && isRetried(task);
+      other.agent === agent &&
+      other.ownerUid === ownerUid &&
+      Math.abs(other.atMs - atMs) < MEMORY_MS &&
+      other.isRetried &&
+      isRetried(task);
     const all = [
       ...known.map((other) => (isAlike(other) ? { ...other, isRepeated: true } : other)),
       { ...added, isRetried: isRetried(task), isRepeated: known.some(isAlike) },
     ].sort(byTime);
     // The many members of a gang must not displace the one that failed first.
-    const follower = all.findIndex((failure) => !failure.isFirst);
-    if (all.length > MAX_FAILURES) all.splice(Math.max(0, follower), 1);
+    const least = all.findIndex((failure) => !failure.isFirst || failure.untilMs <= atMs);
+    if (all.length > MAX_FAILURES) all.splice(Math.max(0, least), 1);
     this.#byJob.set(jobUid, all);
   }
 }

@@ -21,6 +21,7 @@ import { fits, subtract } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { consumptionIn, limitExcesses } from '../../allocator/quotaCheck.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
+import { MEMORY_MS } from '../../capacity/failureBook.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
@@ -150,8 +151,8 @@ function waitEndMs({ task, isLastTry }: Demand, failures: readonly RetriedFailur
   // In an Indexed Job, a Pod of another index may have taken the number of the failed Pod.
   const failure = own ?? failures.findLast(({ atMs }) => isLastTry && atMs <= task.sinceMs);
   if (failure === undefined || !mayWait(task)) return 0;
-  const spareEndMs = Math.max(failure.atMs, task.sinceMs) + SPARE_WAIT_MS;
-  return isLastTry ? failure.untilMs : Math.min(failure.untilMs, spareEndMs);
+  const sinceMs = Math.max(failure.atMs, task.sinceMs);
+  return Math.min(failure.untilMs, sinceMs + (isLastTry ? MEMORY_MS : SPARE_WAIT_MS));
 }
 
 /** Returns an agent outside `failedOn` that could hold the task if no other task used room or quota. */

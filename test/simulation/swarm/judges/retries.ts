@@ -55,9 +55,16 @@ function isOvercome(failure: PodRecord, history: readonly PodRecord[], atMs: num
 /** Returns the failures among a job's Pods that count at `atMs`, and those whose nodes its retries avoid. */
 export function failuresAt(facts: Facts, history: readonly PodRecord[], atMs: number) {
   const all = history.filter((record) => hasFailed(record) && endOf(record) <= atMs);
+  const successes = history.filter((record) => hasFinished(record) && endOf(record) <= atMs);
+  // The successes of a Kubernetes Job renew the failures that it has repeated on a node.
+  const renewedMs = (record: PodRecord): number =>
+    record.kind === 'guest' &&
+    all.some((other) => other !== record && other.node === record.node && isClose(other, record))
+      ? Math.max(...[record, ...successes].map(endOf))
+      : endOf(record);
   const failures = all.filter(
     (record) =>
-      atMs - endOf(record) < RETRY_WAIT_MS + REACTION_MS && !isOvercome(record, history, atMs),
+      atMs - renewedMs(record) < RETRY_WAIT_MS + REACTION_MS && !isOvercome(record, history, atMs),
   );
   const blamed = failures.filter(
     (failure) =>
