@@ -42,7 +42,7 @@ where each rendering would generate another certificate, as under Argo CD, which
 
 {{/* The same if the chart generates that Secret, or else empty. */}}
 {{- define "mezzo.webhook.generatedSecret" -}}
-{{- if and (eq (include "mezzo.guests.gate" .) "webhook") (not .Values.guests.webhook.certManager) (not .Values.guests.webhook.secretName) -}}
+{{- if and (include "mezzo.hasWebhook" .) (not .Values.guests.webhook.certManager) (not .Values.guests.webhook.secretName) -}}
 {{- include "mezzo.webhook.secret" . -}}
 {{- end -}}
 {{- end -}}
