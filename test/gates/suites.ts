@@ -48,7 +48,10 @@ const SUITE_BY_PATH: readonly (readonly [RegExp, Suite])[] = [
   // More seeds of scenarios that the long suite plays too.
   [/^test\/simulation\/.*\/seeds\./, 'extra'],
   // Each takes a minute or more, because it simulates many hours.
-  [within('test/simulation', 'training/bursts training/longJobs dependencies/interventions'), 'extra'],
+  [
+    within('test/simulation', 'training/bursts training/longJobs dependencies/interventions'),
+    'extra',
+  ],
   [/^test\/simulation\//, 'long'],
 
   // Of the objects that users stored, the short suite opens those of the last release.

@@ -177,3 +177,16 @@ tests:
       - contains: {path: 'spec.template.spec.containers[0].args', content: --max-streams}
       - contains: {path: 'spec.template.spec.containers[0].args', content: '500'}
       - contains: {path: 'spec.template.spec.containers[0].args', content: '1000000'}
+  - it: lets the operator restore the Secret of the webhook beside a gate policy
+    template: templates/operator/deployment.yaml
+    capabilities: {apiVersions: [admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy]}
+    kubernetesProvider:
+      scheme:
+        v1/Namespace: {gvr: {version: v1, resource: namespaces}, namespaced: false}
+        v1/Secret: {gvr: {version: v1, resource: secrets}, namespaced: true}
+      objects:
+        - {apiVersion: v1, kind: Namespace, metadata: {name: kube-system}}
+    asserts:
+      - contains:
+          path: spec.template.spec.containers[0].env
+          content: {name: MEZZO_WEBHOOK_SECRET, value: mezzo-webhook}
