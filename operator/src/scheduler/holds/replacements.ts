@@ -1,7 +1,6 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import { MAX_INDEX } from '../../../../common/model/indexRanges.ts';
-import { parseJobKey } from '../../../../common/model/keys.ts';
 import { fits, type Resources } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -12,6 +11,7 @@ import type { CacheEvent } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
 import { neverRuns } from '../../tasks/agentOfPod.ts';
 import { isEvicted as isEvictedPod, isLostWithNode } from '../../tasks/endCause.ts';
+import { serviceOf } from '../../tasks/essential.ts';
 import { leavesRoom, ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { killRequestedMs } from '../../tasks/podTimes.ts';
 import { ownerKeyOfPod } from '../../tasks/shownJob.ts';
@@ -221,6 +221,6 @@ const hasEnded = (pod: Pod): boolean =>
 /** Only a service has updates. */
 function hasFailedWithoutQuota({ allocation }: ReplacementSources, pod: Pod): boolean {
   const task = hasEnded(pod) ? chargedTaskOf(pod) : undefined;
-  if (task?.jobKey === undefined || parseJobKey(task.jobKey).kind !== 'ServiceJob') return false;
+  if (task === undefined || serviceOf(task) === undefined) return false;
   return allocation().limits.lacksQuota([task]);
 }
