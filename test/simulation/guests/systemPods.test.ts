@@ -295,10 +295,27 @@ describe('a Deployment with a class', () => {
     expect([other.created, logs.created]).toEqual([3, 1]);
   });
 
-  test("preempts another role's spare Pods as production, and not by its class", async () => {
+  test("preempts no other role's Pod, although the class makes it production", async () => {
     const world = await GuestWorld.start({ nodes: [4] });
     const other = await world.deploy('batch/other', 4);
     const critical = dns(world, { podSpec: CRITICAL });
+    await world.pass(60);
+    expect([other.created, critical.running.length]).toEqual([4, 0]);
+  });
+
+  test('reclaims the fair share of its role like any other', async () => {
+    const config = { sharing: { reclaim: 'FairShare', afterMs: 2000, minRunMs: 0 } } as const;
+    const world = await GuestWorld.start({ nodes: [4], config });
+    const other = await world.deploy('batch/other', 4);
+    const critical = dns(world, { podSpec: CRITICAL });
+    await world.until(() => critical.running.length === 1, 45);
+    expect([other.running.length, world.scheduler.victims]).toEqual([3, []]);
+  });
+
+  test("preempts another role's spare Pods if it names the tier production", async () => {
+    const world = await GuestWorld.start({ nodes: [4] });
+    const other = await world.deploy('batch/other', 4);
+    const critical = dns(world, { podSpec: CRITICAL, tier: 'production' });
     await world.until(() => critical.running.length === 1, 45);
     expect([other.running.length, world.scheduler.victims]).toEqual([3, []]);
   });

@@ -2,6 +2,7 @@ import {
   ADMITTED_AS,
   ADMITTED_LABEL,
   GUEST_SETTING,
+  isCritical,
   NAMESPACE_PROTECT_STATEFUL,
   podSetKeyOf,
 } from '../../../../common/model/guest.ts';
@@ -88,18 +89,20 @@ export const needsOf = memoize((pod: GuestPod): Needs => {
 
 /**
  * A Pod without a controller is production by default only because nothing would replace it, so it
- * preempts nothing by tier. A protected database does, or it might not return after an eviction.
+ * preempts nothing by tier. Nor does a Pod that has the tier from its class, which any user may name.
+ * A protected database does, or it might not return after an eviction.
  */
 function rightsOf(
   pod: GuestPod,
 ): Pick<TaskGroup, 'onlyReclaims' | 'neverPreempts' | 'isRankedByDefault'> {
-  const isByDefault = pod.guest.tier === 'production' && !settingOf(pod, GUEST_SETTING.tier);
   const { tier, isTierNamed } = pod.guest;
+  const isByDefault = tier === 'production' && settingOf(pod, GUEST_SETTING.tier) !== tier;
+  const isOnlyProtected = isByDefault && (controllerOf(pod) === undefined || isCritical(pod));
   const isRaised =
     pod.protectedBy === NAMESPACE_PROTECT_STATEFUL && namedPriorityOf(pod) === undefined;
   return {
     ...((tier === 'production' ? !isTierNamed : isRaised) && { isRankedByDefault: true }),
-    ...(isByDefault && controllerOf(pod) === undefined && { onlyReclaims: true }),
+    ...(isOnlyProtected && { onlyReclaims: true }),
     ...(pod.spec.preemptionPolicy === 'Never' && {
       neverPreempts: 'its PriorityClass has preemptionPolicy Never',
     }),
