@@ -178,7 +178,7 @@ tests:
       - contains: {path: 'spec.template.spec.containers[0].args', content: '500'}
       - contains: {path: 'spec.template.spec.containers[0].args', content: '1000000'}
   - it: lets the operator restore the Secret of the webhook beside a gate policy
-    template: templates/operator/deployment.yaml
+    release: {name: mezzo, namespace: mezzo-system, upgrade: true}
     capabilities: {apiVersions: [admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy]}
     kubernetesProvider:
       scheme:

@@ -58,6 +58,7 @@ export const TENANT_KEYS: Readonly<Record<string, Values>> = {
   ...each('successor', of('{"agent":"nowhere","resources":{"cpus":"8"}}')),
   ...each('admitted-as', ({ metadata }) => [forgedRecord(metadata.uid)]),
   'executor-task.mezzo.dev/': of('{}'),
+  'batch.kubernetes.io/job-index-failure-count': of('0', '1000000'),
   'task.mezzo.dev/': of('forged'),
   'app.kubernetes.io/component': of('operator'),
   'app.kubernetes.io/managed-by': of('mezzo'),
@@ -120,7 +121,9 @@ export const OTHER_KEYS = {
     'topology.kubernetes.io/region',
     'topology.kubernetes.io/zone',
   ],
-  "on the operator's Lease": mezzo('journal-saved journal-unwritten leader-address'),
+  "on the operator's Lease": mezzo(
+    'journal-saved journal-unwritten leader-address led-revisions pods-on-trial',
+  ),
   "in Mezzo's namespace": [
     'app.kubernetes.io/version',
     'deployment.kubernetes.io/desired-replicas',
@@ -158,6 +161,7 @@ export const OTHER_KEYS = {
     'kubernetes.io/',
     'kubernetes.io/no-provisioner',
     'kubernetes.io/service-account-token',
+    'kubernetes.io/tls',
     'kueue.x-k8s.io/',
     'mezzo.dev/',
     'nvidia.com/gpu',
