@@ -1,7 +1,7 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import { MAX_INDEX } from '../../../../common/model/indexRanges.ts';
-import { fits, type Resources } from '../../../../common/model/resources.ts';
+import { fits, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { holdKey, PURPOSES } from '../../capacity/hold.ts';
@@ -78,7 +78,11 @@ export class Replacements {
   begin(facts: Terms & Pick<Replacement, 'jobKey' | 'old' | 'successor'>): void {
     const { clock, allocation } = this.#sources;
     const times = { stoppedMs: clock.monotonicMs(), stoppedAtMs: clock.nowMs() };
-    const wasOverCommitted = allocation().limits.lacksQuota([facts.old]);
+    // A drained task leaves its Reservation behind, so its successor needs quota for its whole size.
+    const old = CAUSES[facts.cause].isDrained
+      ? { ...facts.old, reserved: NO_RESOURCES }
+      : facts.old;
+    const wasOverCommitted = allocation().limits.lacksQuota([old]);
     this.all.add({ ...facts, ...times, wasOverCommitted, state: { kind: 'stopping' } });
   }
 
