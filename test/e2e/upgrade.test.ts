@@ -86,7 +86,11 @@ async function fill(): Promise<void> {
 
 /** Checks that operators with this tag schedule after `change`, and that the same tasks still run. */
 async function expectNoRestart(tag: string, change: () => Promise<unknown>): Promise<void> {
-  const before = await jobs.runs();
+  // A Pod that a kubelet has rejected never ran, and may be removed at any time.
+  const runs = Object.entries(await jobs.runs());
+  const before = Object.fromEntries(
+    runs.filter(([, run]) => !run.endsWith('Failed since undefined')),
+  );
   await change();
   await eventually(`all operators to have the tag ${tag}`, 60_000, async () => {
     const images = (await podsOf('operator')).map(({ spec }) => spec.containers[0]?.image);
