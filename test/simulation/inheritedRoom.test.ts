@@ -17,9 +17,9 @@ test.each([false, true])(
     world.service('big', 'batch', 1, { cpus: 3, isAdhoc: true, runSeconds: 50 });
     await world.pass(2);
     world.service('small', 'batch', 20, { isAdhoc: true, runSeconds: 20 });
-    const gathers = () =>
+    const accumulates = () =>
       (world.get(ADHOC_JOBS, 'big') as AdhocJobObject).status?.gathering !== undefined;
-    await world.until(gathers, 90);
+    await world.until(accumulates, 90);
     await world.pass(25);
     if (changes) {
       world.replaceLeader();
@@ -28,6 +28,6 @@ test.each([false, true])(
     }
     world.service('prod', 'web', 1, { tier: 'production' });
     await world.pass(60);
-    expect(gathers()).toBe(false);
+    expect(accumulates()).toBe(false);
   },
 );

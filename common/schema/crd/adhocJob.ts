@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { MAX_PARAMETER_LENGTH, MAX_PARAMETERS } from '../../model/runParameters.ts';
+import { AccumulationRecord, BurstRecord } from './accumulation.ts';
 import { InheritedRole } from './allowance.ts';
 import {
   bornUnobserved,
@@ -22,7 +23,6 @@ import { AdhocJobDiscovery } from './discovery.ts';
 import { DrainedQuota } from './drainedQuota.ts';
 import { count, jobName, patterned, RolePathField, seconds, text, time } from './fields.ts';
 import { adhocGangRules, Gang, GangStatus } from './gang.ts';
-import { BurstRecord, GatheringRecord } from './gathering.ts';
 import {
   hasOneTemplate,
   instancePriority,
@@ -204,7 +204,7 @@ export const AdhocJobStatus = StatusBase.extend({
   followedBy: FollowedBy.optional(),
   preemptions: Preemptions,
   burst: BurstRecord.optional(),
-  gathering: GatheringRecord.optional(),
+  gathering: AccumulationRecord.optional(),
   preempted: Preempted,
   moves: RecentMoves,
   recentFailures: RecentFailures,

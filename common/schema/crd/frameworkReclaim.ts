@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { FRAMEWORK_TIERS } from '../../model/job.ts';
+import { AccumulationRecord, BurstRecord } from './accumulation.ts';
 import { ResourceAmounts } from './amounts.ts';
 import { PreemptionRecord } from './common.ts';
 import { count, text, time } from './fields.ts';
-import { BurstRecord, GatheringRecord } from './gathering.ts';
 import { kube } from './kubeMeta.ts';
 
 export const MAX_SEARCHED_POOLS = 64;
@@ -69,7 +69,7 @@ export const FrameworkReclaim = z
       .optional()
       .meta(kube({ description: 'The preemptions after the first ten.', list: 'atomic' })),
     burst: BurstRecord.optional(),
-    gathering: GatheringRecord.extend({ role })
+    gathering: AccumulationRecord.extend({ role })
       .optional()
       .describe('Capacity that is reserved for pending tasks as other tasks end.'),
     lastTasks: z

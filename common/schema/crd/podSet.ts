@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { AccumulationRecord, BurstRecord } from './accumulation.ts';
 import { Allowance } from './allowance.ts';
 import { ResourceAmounts } from './amounts.ts';
 import {
@@ -10,7 +11,6 @@ import {
   Tier,
 } from './common.ts';
 import { count, text, time } from './fields.ts';
-import { BurstRecord, GatheringRecord } from './gathering.ts';
 import { kube } from './kubeMeta.ts';
 import { RecentMoves } from './moves.ts';
 import { Outbox } from './notices.ts';
@@ -91,7 +91,7 @@ const PodSetStatus = StatusBase.extend({
   moves: RecentMoves,
   notices: Outbox.optional(),
   burst: BurstRecord.optional(),
-  gathering: GatheringRecord.optional().describe(
+  gathering: AccumulationRecord.optional().describe(
     'Capacity that is reserved for large Pods or a gang. Capacity for gang members that do not exist yet is released at the time in the Ready condition, regardless of until.',
   ),
   successors: z

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { AccumulationRecord, BurstRecord } from './accumulation.ts';
 import { Allowance, InheritedRole } from './allowance.ts';
 import {
   bornUnobserved,
@@ -14,7 +15,6 @@ import { discoveryPortRule, ServiceJobDiscovery } from './discovery.ts';
 import { DrainedQuota } from './drainedQuota.ts';
 import { count, jobName, RolePathField, roleIsImmutable, text, time } from './fields.ts';
 import { Gang, GangStatus, serviceGangRules } from './gang.ts';
-import { BurstRecord, GatheringRecord } from './gathering.ts';
 import {
   hasOneTemplate,
   instancePriority,
@@ -213,7 +213,7 @@ export const ServiceJobStatus = StatusBase.extend({
   localVolumes: LocalVolumes.optional(),
   preemptions: Preemptions,
   burst: BurstRecord.optional(),
-  gathering: GatheringRecord.optional(),
+  gathering: AccumulationRecord.optional(),
   preempted: Preempted,
   moves: RecentMoves,
   recentFailures: RecentFailures,

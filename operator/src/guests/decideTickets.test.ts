@@ -32,7 +32,7 @@ const vacancy = (
 });
 const inPart = (name: string, part: string) =>
   gangMember(name, 'gated', { size: 2, part, parts: [partOf('head', 1), partOf('worker', 1)] });
-const GATHERS = { former: had([A, 3]), promised: promised(3), partial: [3] };
+const ACCUMULATES = { former: had([A, 3]), promised: promised(3), partial: [3] };
 const MEMBER = gangMember('a', 'gated', { size: 2 });
 const NUMBERED = gated('db-1', 10, { owner: 'StatefulSet/db', ...holding(1) });
 
@@ -57,11 +57,11 @@ test.each<Partial<TicketFacts> & { when: string; pods: GuestPod[]; queue: string
   { when: 'a Pod may no longer take its vacancy', pods: [A, B], former: had([A, 8]), vacancies: [vacancy(8, [B])], queue: 'a 0 at 1, b 8 at 20' },
   { when: 'that Pod is being admitted', pods: [A, B], former: had([A, 8]), releasing: new Set('a'), vacancies: [vacancy(8, [B])], queue: 'a 8 at 1, b 0 at 20' },
   { when: 'the first Pod has capacity elsewhere', pods: [A, B], former: had([A, 3]), promised: promised(3), vacancies: [vacancy(8, [A, B])], queue: 'a 3 at 1, b 8 at 20' },
-  { when: 'its capacity is still being reserved', pods: [A, B], ...GATHERS, former: had([A, 3], [B, 1]), vacancies: [vacancy(8, [A, B])], queue: 'a 8 at 1, b 3 at 2' },
-  { when: 'the vacancy is too small for that exchange', pods: [A], ...GATHERS, vacancies: [vacancy(8, [A], {}, 0.5)], queue: 'a 3 at 1' },
-  { when: 'the small vacancy has an heir', pods: [A], ...GATHERS, vacancies: [vacancy(8, [A], { heir: 'web-new' }, 0.5)], queue: 'a 8 at 1' },
-  { when: 'the vacancies have no usable capacity', pods: [A], ...GATHERS, vacancies: [vacancy(8, [A], { isUnusable: true }), vacancy(9, [A], { isRoomless: true })], queue: 'a 3 at 1' },
-  { when: 'a gang reserves capacity', pods: [MEMBER], ...GATHERS, vacancies: [vacancy(8, [MEMBER])], queue: 'a 3 at 1' },
+  { when: 'its capacity is still being reserved', pods: [A, B], ...ACCUMULATES, former: had([A, 3], [B, 1]), vacancies: [vacancy(8, [A, B])], queue: 'a 8 at 1, b 3 at 2' },
+  { when: 'the vacancy is too small for that exchange', pods: [A], ...ACCUMULATES, vacancies: [vacancy(8, [A], {}, 0.5)], queue: 'a 3 at 1' },
+  { when: 'the small vacancy has an heir', pods: [A], ...ACCUMULATES, vacancies: [vacancy(8, [A], { heir: 'web-new' }, 0.5)], queue: 'a 8 at 1' },
+  { when: 'the vacancies have no usable capacity', pods: [A], ...ACCUMULATES, vacancies: [vacancy(8, [A], { isUnusable: true }), vacancy(9, [A], { isRoomless: true })], queue: 'a 3 at 1' },
+  { when: 'a gang reserves capacity', pods: [MEMBER], ...ACCUMULATES, vacancies: [vacancy(8, [MEMBER])], queue: 'a 3 at 1' },
   { when: 'a Pod has an ordinal', pods: [NUMBERED], vacancies: [vacancy(8, [NUMBERED])], queue: 'db-1 1 at 10' },
 ])('if $when, the queue is: $queue', ({ pods, queue, ...facts }) => {
   const nothing = { former: had(), promised: promised(), parts: new Map(), vacancies: [], releasing: new Set<string>(), vacated: [] };

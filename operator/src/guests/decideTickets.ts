@@ -23,7 +23,7 @@ export interface TicketFacts {
   readonly former: ReadonlyMap<string, Ticket>;
   /** The numbers for which stored records hold room, each with its Pod's name if that is stored. */
   readonly promised: ReadonlyMap<number, string | undefined>;
-  /** Those of these numbers whose room is only being gathered. */
+  /** Those of these numbers whose room is only being accumulated. */
   readonly partial?: readonly number[];
   /** The part of the gang for which each number has room, if the gang has parts. */
   readonly parts: ReadonlyMap<number, string>;
@@ -84,17 +84,18 @@ export function decideTickets(facts: TicketFacts): Tickets {
 
 /**
  * Gives the room of old Pods to the first Pods in the queue that may take it, and have no room yet.
- * A Pod exchanges room that is still being gathered for a whole vacancy, and leaves it to the next Pod.
+ * A Pod exchanges room that is still being accumulated for a whole vacancy, and leaves it to the
+ * next Pod.
  */
 function inVacancies(queue: readonly Ticket[], facts: TicketFacts): readonly Ticket[] {
   const { vacancies, promised, releasing } = facts;
   if (vacancies.length === 0) return queue;
   const takers = new Map(vacancies.map((vacancy) => [vacancy.instance, new Set(vacancy.takers)]));
   const partial = new Set(facts.partial);
-  const gathers = ({ pod, instance }: Ticket) => partial.has(instance) && !pod.guest.gang;
+  const accumulates = ({ pod, instance }: Ticket) => partial.has(instance) && !pod.guest.gang;
   const isFixed = (ticket: Ticket): boolean =>
     ordinalOf(ticket.pod) !== undefined ||
-    (promised.has(ticket.instance) && !gathers(ticket)) ||
+    (promised.has(ticket.instance) && !accumulates(ticket)) ||
     releasing.has(ticket.pod.metadata.uid);
   const checked = queue.map((ticket) =>
     !isFixed(ticket) && takers.get(ticket.instance)?.has(ticket.pod) === false
@@ -111,11 +112,11 @@ function inVacancies(queue: readonly Ticket[], facts: TicketFacts): readonly Tic
     const at = open.findIndex(
       (each) =>
         takers.get(each.instance)?.has(ticket.pod) &&
-        (!gathers(ticket) || isWholeFor(ticket.pod, each)),
+        (!accumulates(ticket) || isWholeFor(ticket.pod, each)),
     );
     const [vacancy] = at < 0 ? [] : open.splice(at, 1);
-    if (vacancy && gathers(ticket)) left.push(ticket.instance);
-    const instance = vacancy?.instance ?? (gathers(ticket) ? undefined : left.shift());
+    if (vacancy && accumulates(ticket)) left.push(ticket.instance);
+    const instance = vacancy?.instance ?? (accumulates(ticket) ? undefined : left.shift());
     return instance === undefined ? ticket : { ...ticket, instance };
   });
 }

@@ -18,7 +18,7 @@ import {
 } from '../placement/gather/possibleNodes.ts';
 import type { World } from '../runtime/world.ts';
 import type { Vacancy } from '../scheduler/holds/vacancy.ts';
-import type { Gathering } from '../scheduler/workload.ts';
+import type { StoredAccumulation } from '../scheduler/workload.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { gatherDomain, withDomain } from '../workloads/gangDomain.ts';
 import { gatherGangPools, withGangPools } from '../workloads/gangPools.ts';
@@ -31,7 +31,7 @@ import { type GuestPod, isGuestPod } from './rules/members.ts';
 interface Whereabouts {
   readonly key: string;
   readonly staying: readonly GuestPod[];
-  readonly gathering: Gathering | undefined;
+  readonly gathering: StoredAccumulation | undefined;
   /** The nodes that count for a shortage. The default is all. */
   readonly nodes?: readonly Node[];
 }

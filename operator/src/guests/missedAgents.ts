@@ -20,31 +20,38 @@ const MAX_AGENTS = 10_000;
  * room would then serve nobody. One miss may be a race. After a second one the PodSet avoids that agent
  * for `MISS_MS`.
  *
- * A guest that is bound where room is gathered is not evicted, but it delays the gatherer by its whole
- * run time. So the PodSet avoids the agent after one such miss, but only while room is gathered there.
+ * A guest that is bound where room is accumulated is not evicted, but it delays the accumulating
+ * workload by its whole run time. So the PodSet avoids the agent after one such miss, but only
+ * while room is accumulated there.
  */
 export class MissedAgents {
   readonly #clock: Clock;
   readonly #bySet: ExpiringCache<ExpiringCache<{ agent: string; isAvoided: () => boolean }>>;
-  readonly #gathersOn: (agent: string) => boolean;
+  readonly #accumulatesOn: (agent: string) => boolean;
 
   constructor(clock: Clock, holds: () => readonly Hold[]) {
     this.#clock = clock;
     this.#bySet = new ExpiringCache(clock, MAX_SETS);
-    this.#gathersOn = (agent) =>
+    this.#accumulatesOn = (agent) =>
       holds().some((hold) => hold.agent === agent && hold.purpose.covers === 'growing');
   }
 
-  /** Input: the task as Mezzo had placed it, and the agent whose gathered room it took instead, if any. */
+  /**
+   * Input: the task as Mezzo had placed it, and the agent whose accumulated room it took instead,
+   * if any.
+   */
   add({ jobKey = '', agent }: TaskView, gathering?: string): void {
     const misses = this.#bySet.get(jobKey) ?? new ExpiringCache(this.#clock, MAX_AGENTS);
     const isRepeated = misses.get(agent) !== undefined;
-    const isAvoided = () => (gathering === undefined ? isRepeated : this.#gathersOn(gathering));
+    const isAvoided = () => (gathering === undefined ? isRepeated : this.#accumulatesOn(gathering));
     misses.set(`${agent}${gathering ? `/${gathering}` : ''}`, { agent, isAvoided }, MISS_MS);
     this.#bySet.set(jobKey, misses, MISS_MS);
   }
 
-  /** Adds a miss if another agent than the chosen one has just rejected the guest, or lost gathered room to it. */
+  /**
+   * Adds a miss if another agent than the chosen one has just rejected the guest, or lost
+   * accumulated room to it.
+   */
   addIfMissed(previous: Pod, pod: Pod): void {
     const chosen = pod.guest && pod.metadata.annotations?.[ANNOTATION.agent];
     if (!chosen || chosen === NO_AGENT || chosen === pod.spec.nodeName) return;
@@ -52,7 +59,7 @@ export class MissedAgents {
     if (kubeletAnswerOf(pod) === 'rejected' && kubeletAnswerOf(previous) !== 'rejected')
       this.add(placed());
     const bound = ignoredAgentOf(previous, pod) && pod.spec.nodeName;
-    if (bound && this.#gathersOn(bound)) this.add(placed(), bound);
+    if (bound && this.#accumulatesOn(bound)) this.add(placed(), bound);
   }
 
   /** Returns the rule that keeps a PodSet from the agents that it avoids, if there are any. */

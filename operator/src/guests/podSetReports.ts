@@ -8,7 +8,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { MAX_SUMMARY } from '../placement/decidePendingReport.ts';
 import type { StatusPace } from '../runtime/statusPace.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
-import { placesOf } from '../scheduler/records/gatheringRecords.ts';
+import { placesOf } from '../scheduler/records/accumulationRecords.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { agentOfPod } from '../tasks/agentOfPod.ts';
 import { timeOf } from '../tasks/podTimes.ts';

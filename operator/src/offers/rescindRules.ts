@@ -146,7 +146,7 @@ interface OfferLookups {
  * possible.
  *
  * An offer frees none of the room that is still held for it: the hold stays charged, and is offered
- * again at once. A role is above its limit for as long as other work gathers quota in it, so a
+ * again at once. A role is above its limit for as long as other work accumulates quota in it, so a
  * framework would lose that offer in every cycle, and never get the time to answer.
  */
 export function offersToMeetLimits(

@@ -13,7 +13,7 @@ export function failuresOn({ group, failures }: Context, agent: string): number 
 
 /**
  * Like `failuresOn`, for a rank that outweighs spreading. A service that fails on several agents
- * stays spread, or it would gather on the agent with the fewest failures.
+ * stays spread, or it would pile up on the agent with the fewest failures.
  */
 export const blameOn = (context: Context, agent: string): number =>
   context.group.spread === true && context.failures?.size !== 1 ? 0 : failuresOn(context, agent);

@@ -224,13 +224,13 @@ test.each<[string, Cluster, string, string]>([
 });
 
 test('what an agent lacks leaves out the room that is held for the job', () => {
-  const gathering = {
+  const accumulating = {
     heldFor: JOB,
     held: { cpus: 1500, mem: 3 * GIB },
     pods: [task('100m')],
     needs: { cpus: 1500, mem: 4 * GIB },
   };
-  expect(reportOn(gathering).heldBack[0]?.shortfall).toEqual({ mem: '64Mi' });
+  expect(reportOn(accumulating).heldBack[0]?.shortfall).toEqual({ mem: '64Mi' });
   expect(reportOn({ heldFor: JOB }).summary).not.toContain('lacks');
 });
 

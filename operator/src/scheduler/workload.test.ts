@@ -114,7 +114,7 @@ class Notebook implements Workload {
 const workloads: Workloads = {
   get: (key) => notebooks.get(key),
   version: 0,
-  gathering: () => [],
+  accumulating: () => [],
   keepingRoom: () => [],
   preempting: () =>
     [...notebooks.values()].filter(({ records }) => records.preemptions.some(isOpen)),

@@ -98,8 +98,8 @@ test.each<[Scene, number, number]>([
   [{ past: [12, 7.2] }, 0, 1],
   [{ halfLifeMs: HOUR_MS }, 0, 20],
   [{}, 20, 24],
-])('with %j, a burst that has gathered for %d hours lasts for %d', (scene, gathered, hours) => {
-  expect(burstLengthMs(factsOf(scene), gathered * HOUR_MS)).toBeCloseTo(hours * HOUR_MS);
+])('with %j, a burst that has gathered for %d hours lasts for %d', (scene, accumulated, hours) => {
+  expect(burstLengthMs(factsOf(scene), accumulated * HOUR_MS)).toBeCloseTo(hours * HOUR_MS);
 });
 
 test('a burst covers a run time that rounds to a day', () => {

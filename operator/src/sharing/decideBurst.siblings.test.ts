@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Burst } from '../../../common/schema/crd/gathering.ts';
+import type { Burst } from '../../../common/schema/crd/accumulation.ts';
 import { type BookSetting, bookOf, cpus, FAIR } from '../../../test/support/handBooks.ts';
 import { roleWith } from '../../../test/support/preemptionState.ts';
 import { reclaiming, tasksOf } from '../../../test/support/shareBooks.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { rolePath } from '../../../common/model/ids.ts';
 import { DEFAULT_SHARING } from '../../../common/model/sharing.ts';
-import type { Burst } from '../../../common/schema/crd/gathering.ts';
+import type { Burst } from '../../../common/schema/crd/accumulation.ts';
 import { burstLengthMs, decideBurst, excessesOf, holdsAgainst, rolesAhead } from './decideBurst.ts';
 import { decideEntitlements } from './decideEntitlements.ts';
 import { ShareBook } from './shareBook.ts';
@@ -98,11 +98,11 @@ test.each([
   { name: 'until the average is 6/5 of the share', scene: {}, hours: 2 },
   { name: 'longer with a longer half-life', scene: {}, halfLife: 6, hours: 12 },
   { name: 'at least an hour', scene: { used: { b: 35 } }, hours: 1 },
-  { name: 'at least twice its gathering', scene: {}, gathered: 3, hours: 6 },
+  { name: 'at least twice its gathering', scene: {}, accumulated: 3, hours: 6 },
   { name: 'at most a day', scene: { size: 32 }, hours: 24 },
-])('a burst lasts $name', ({ scene, halfLife = 1, gathered = 0, hours }) => {
+])('a burst lasts $name', ({ scene, halfLife = 1, accumulated = 0, hours }) => {
   const facts = { ...factsOf(scene), halfLifeMsOf: () => halfLife * HOUR_MS };
-  expect(burstLengthMs(facts, gathered * HOUR_MS)).toBe(hours * HOUR_MS);
+  expect(burstLengthMs(facts, accumulated * HOUR_MS)).toBe(hours * HOUR_MS);
 });
 
 test.each<[string, Scene, readonly string[]]>([

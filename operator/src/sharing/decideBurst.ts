@@ -17,7 +17,7 @@ import {
   sumOf,
 } from '../../../common/model/resources.ts';
 import { isWithin, parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
-import type { Burst } from '../../../common/schema/crd/gathering.ts';
+import type { Burst } from '../../../common/schema/crd/accumulation.ts';
 import { effectiveWeightMilli } from '../allocator/effectiveWeight.ts';
 import { sharingAt } from '../allocator/sharingAt.ts';
 import { type Branch, ownPath } from './decideEntitlements.ts';
@@ -205,14 +205,18 @@ export const asPhaseMs = (ms: number): number =>
 export const coversRunTime = (declaredMs: number): boolean =>
   declaredMs < PHASE.longestMs + PHASE.shortestMs / 2;
 
-/** Returns the usual length of a burst: at least twice its gathering, during which room was idle. */
-export function burstLengthMs(facts: BurstFacts, gatheredMs: number): number {
+/**
+ * Returns the usual length of a burst: at least twice its accumulation, during which room was idle.
+ */
+export function burstLengthMs(facts: BurstFacts, accumulatedMs: number): number {
   const untilAhead = excessesOf(facts).map(({ path, wanted, entitled, average, isShrinking }) => {
     if (average >= Math.min(wanted, AHEAD * entitled)) return 0;
     const halfLives = Math.log2((wanted - average) / Math.max(0, wanted - AHEAD * entitled));
     return facts.halfLifeMsOf(path) * (isShrinking ? Math.min(2, halfLives) : halfLives);
   });
-  return asPhaseMs(Math.max(2 * gatheredMs, untilAhead.length > 0 ? Math.min(...untilAhead) : 0));
+  return asPhaseMs(
+    Math.max(2 * accumulatedMs, untilAhead.length > 0 ? Math.min(...untilAhead) : 0),
+  );
 }
 
 /** Returns the branches at the level of a path, with its own. */

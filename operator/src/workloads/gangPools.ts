@@ -11,8 +11,8 @@ import { isPossibleNode, poolOfAgent, poolOfNode } from '../placement/gather/pos
 import { groupPlacement } from '../placement/groupPlacement.ts';
 import { HOSTNAME_LABEL, labelFor } from '../placement/nodeTerms.ts';
 import type { World } from '../runtime/world.ts';
-import { placesOf } from '../scheduler/records/gatheringRecords.ts';
-import type { Gathering } from '../scheduler/workload.ts';
+import { placesOf } from '../scheduler/records/accumulationRecords.ts';
+import type { StoredAccumulation } from '../scheduler/workload.ts';
 import { isLeaving, type TaskView } from '../tasks/taskView.ts';
 
 type Sources = Pick<World, 'nodes' | 'agents' | 'pools'>;
@@ -20,7 +20,7 @@ type Sources = Pick<World, 'nodes' | 'agents' | 'pools'>;
 /** Where the members of a gang are. */
 interface GangMembers extends Pick<TaskGroup, 'jobKey' | 'jobUid'> {
   readonly tasks: readonly TaskView[];
-  readonly gathering?: Gathering | undefined;
+  readonly gathering?: StoredAccumulation | undefined;
   /** True while the tasks that leave get successors. The gang then keeps its pools without a task. */
   readonly isUpdating?: boolean;
 }

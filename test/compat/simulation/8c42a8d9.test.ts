@@ -68,7 +68,8 @@ const EXPECTED_CHANGES: readonly RegExp[] = [
   /^ServiceJob rush: status\.\S+: "(.*); raise the Quota or stop other work of the role(.*)" became "\1\2"$/,
   // Work beyond its role's share now says why it reclaims nothing.
   /^\w+ (embed|deployment-search-\w+): status\.\S+: "(.*)" became "\2; role [^;]* its share of cpus \(see mezzo role tree\); eviction rule \\"fair share\\" gives it no capacity"$/,
-  // The same; the 160m that are gathered for this job no longer count as lacking, and a counted Pod is named.
+  // The same; the 160m that are accumulated for this job no longer count as lacking, and a counted
+  // Pod is named.
   /^AdhocJob tuning: status\.\S+: "(.*)lacks 230m cpus\)(.*)" became "\1lacks 70m cpus\); on mezzo-node-1, 1 counted Pod [^;]*; Mezzo evicts no Pod that is only counted\2; role [^;]* its share of cpus \(see mezzo role tree\); eviction rule \\"fair share\\" gives it no capacity"$/,
   /^AdhocJob tuning: status\.pending\.heldBack\.1\.shortfall\.cpus: "230m" became "70m"$/,
   // The framework has subscribed again, and its role has no demand any more.
@@ -218,7 +219,7 @@ describe('after the upgrade', () => {
   });
 
   test('5: the gated Pods of search wait for the limit of org, and are released at 400m', async () => {
-    // The room that tuning gathers would leave enough for one Pod only.
+    // The room that tuning accumulates would leave enough for one Pod only.
     cluster.api.delete(ADHOC_JOBS, keyOf('default/tuning'));
     await pass(10);
     expect(searchPods()).toEqual({ running: 2, gated: 2 });

@@ -31,7 +31,7 @@ async function wideGang(scene: Scene): Promise<readonly Finding[]> {
   await scene.until(() => scene.running('wide').length === 0, 60);
   const back = await scene.until(() => scene.running('small').length >= 14, 30);
   return [
-    // Gathering begins after 30 s, and a small Job runs for up to 35 s.
+    // Accumulation begins after 30 s, and a small Job runs for up to 35 s.
     atMost('wait of a gang of 6 of 8 nodes beside a backlog', wait, 90, 's'),
     equal('small Jobs that run beside it', beside, 4),
     equal('its members that succeed at the first try', scene.bound('wide', 'Succeeded').length, 6),

@@ -12,13 +12,13 @@ async function jumpedBy(world: GuestWorld): Promise<number> {
   const older = range(14).map((at) => world.run(BatchJob, `web/q${at}`, 1, SMALL));
   await world.pass(3);
   const larger = world.run(BatchJob, 'web/larger', 1, LARGER);
-  let hasGathered = false;
+  let hasAccumulated = false;
   await world.until(() => {
     const isAhead = older.filter((job) => job.succeeded + job.running.length === 0).length > 1;
-    hasGathered ||= isAhead && world.podSets('web').some(({ gathering }) => gathering);
+    hasAccumulated ||= isAhead && world.podSets('web').some(({ gathering }) => gathering);
     return larger.running.length === 1;
   }, 150);
-  expect(hasGathered).toBe(false);
+  expect(hasAccumulated).toBe(false);
   return older.filter((job) => job.succeeded + job.running.length === 0).length;
 }
 

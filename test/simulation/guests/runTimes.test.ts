@@ -7,8 +7,8 @@ import { GuestWorld } from './guestWorld.ts';
 
 type Limit = 'deadline' | 'label';
 
-/** A Job of at most 1,000 s runs, and a Job that needs the whole node gathers the rest. */
-async function gathering(limit: Limit, tier = 'preemptible') {
+/** A Job of at most 1,000 s runs, and a Job that needs the whole node accumulates the rest. */
+async function accumulating(limit: Limit, tier = 'preemptible') {
   const world = await GuestWorld.start({ nodes: [2] });
   const annotations = { 'mezzo.dev/queues': 'main=batch' };
   world.api.patch(NAMESPACES, { name: 'batch' }, 'merge', { metadata: { annotations } });
@@ -37,7 +37,7 @@ test.each<[Limit, string]>([
   ['deadline', 'production'],
   ['label', 'preemptible'],
 ])('the %s of a %s Job gives a start time, and lets it backfill', async (limit, tier) => {
-  const { world, submit, startsIn } = await gathering(limit, tier);
+  const { world, submit, startsIn } = await accumulating(limit, tier);
   expect(startsIn()).toBeCloseTo(1012, -1);
   world.replaceLeader();
   const long = submit('long', 1000);
@@ -50,7 +50,7 @@ test.each<[Limit, string]>([
 });
 
 test('a Job does not backfill if the extension of its deadline could delay the gatherer', async () => {
-  const { world, submit } = await gathering('deadline');
+  const { world, submit } = await accumulating('deadline');
   const jobs = [submit('credited', 900), submit('parallel', 100, 2)];
   await world.pass(20);
   expect(jobs.flatMap(({ running }) => running)).toEqual([]);

@@ -14,7 +14,7 @@ import {
 } from '../sharing/oracle.ts';
 import { awaitsOtherGang, unheldAgents } from '../sharing/owedRoom.ts';
 import { readingsOf } from '../sharing/readings.ts';
-import { afterReclaims, hasGuarantee, hasRoom, withGatheredRoom } from '../sharing/room.ts';
+import { afterReclaims, hasGuarantee, hasRoom, withAccumulatedRoom } from '../sharing/room.ts';
 import {
   activeTasks,
   branch,
@@ -163,14 +163,14 @@ const isKeptByShare = ({ scene, job, pool }: Waiting, victims: readonly LivePod[
 function* expectedRoom(waiting: Waiting): Generator<Suspicion> {
   const { scene, job, pool } = waiting;
   const agents = agentsIn(unheldAgents(scene, job), pool);
-  // The rollout of a guest keeps the room of an old Pod, as a gatherer does.
+  // The rollout of a guest keeps the room of an old Pod, as an accumulating workload does.
   const jobs = scene.jobs.map((other) => ({
     ...other,
     places: other.isGuest ? heldPlaces(other) : other.places,
   }));
   const fitsIn = (after: Scene): boolean =>
     [after, ...afterReclaims(after, job)].every((each) =>
-      hasRoom(withGatheredRoom({ ...each, jobs }, job), job, agents),
+      hasRoom(withAccumulatedRoom({ ...each, jobs }, job), job, agents),
     );
   if (fitsIn(scene)) {
     yield {

@@ -12,7 +12,7 @@ import { order } from './judgeOrder.ts';
 import { shares } from './judgeShares.ts';
 import { agentsIn, poolsIn } from './poolScene.ts';
 
-/** Gangs in different pools may gather at the same time. */
+/** Gangs in different pools may accumulate at the same time. */
 const { onState: _oneGangAtATime, ...gangsInPools } = gangs;
 
 const judgesFor = (cases: Cases): Judges => ({

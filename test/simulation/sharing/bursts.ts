@@ -11,7 +11,7 @@ export type Burst = NonNullable<NonNullable<ServiceJobObject['status']>['burst']
 export const burstOf = (job: { readonly status?: unknown } | undefined): Burst | undefined =>
   (job?.status as { readonly burst?: Burst } | undefined)?.burst;
 
-/** Whether the job gathers behind a burst that still runs, so that it keeps nobody out. */
+/** Whether the job accumulates behind a burst that still runs, so that it keeps nobody out. */
 export const isFollowing = (scene: Scene, job: Job): boolean =>
   burstOf(job)?.follows !== undefined &&
   scene.jobs.some(

@@ -1,12 +1,12 @@
-// Free room is used, and guarantees and shares come back in time. An overtaken job gathers room and
-// starts by `startsBy`, and a gang tries again when its back-off ends.
+// Free room is used, and guarantees and shares come back in time. An overtaken job accumulates room
+// and starts by `startsBy`, and a gang tries again when its back-off ends.
 
 import { faultsOn } from '../untidy/reference.ts';
 import { capacityOf, guarantee, used } from './entitlements.ts';
-import { GATHER_AFTER_MS, hasCause, wouldLoseItsRoom } from './judgeHolds.ts';
+import { ACCUMULATE_AFTER_MS, hasCause, wouldLoseItsRoom } from './judgeHolds.ts';
 import { type Moment, NOTICE_MS, type SharingOracle, START_MS } from './oracle.ts';
 import { owedRoom } from './owedRoom.ts';
-import { afterAdhocTasks, hasRoom, seenBy, withGatheredRoom } from './room.ts';
+import { afterAdhocTasks, hasRoom, seenBy, withAccumulatedRoom } from './room.ts';
 import {
   activeTasks,
   branch,
@@ -20,7 +20,7 @@ import {
 } from './scene.ts';
 import { SHARED } from './taskClasses.ts';
 
-/** Time for the operator to begin gathering. */
+/** Time for the operator to begin accumulating. */
 const NOTICE_SECONDS = 8;
 
 export const due: SharingOracle = {
@@ -29,9 +29,9 @@ export const due: SharingOracle = {
     for (const job of waitingJobs(scene)) {
       const owed = owedRoom(moment, job);
       if (owed !== undefined) yield owed;
-      if (mustGather(moment, job))
+      if (mustAccumulate(moment, job))
         yield { kind: 'no room is gathered for an overtaken job', job, seconds: NOTICE_SECONDS };
-      if (gathersEarly(job))
+      if (accumulatesEarly(job))
         yield { kind: 'room is gathered for a job that has not waited 30 s', job, seconds: 0 };
       if (scene.nowMs > Date.parse(job.status.gathering?.startsBy ?? ''))
         yield { kind: 'a gatherer has not started by startsBy', job, seconds: START_MS / 1000 };
@@ -52,9 +52,9 @@ export const due: SharingOracle = {
 };
 
 /** A gang holds its places whenever it starts. A hold that is older than the wait is from an earlier one. */
-function gathersEarly({ gang, status, waitsSinceMs }: SharedJob): boolean {
+function accumulatesEarly({ gang, status, waitsSinceMs }: SharedJob): boolean {
   const waitedMs = Date.parse(status.gathering?.since ?? '') - waitsSinceMs;
-  return gang === undefined && waitedMs > 0 && waitedMs < GATHER_AFTER_MS - 2 * NOTICE_MS;
+  return gang === undefined && waitedMs > 0 && waitedMs < ACCUMULATE_AFTER_MS - 2 * NOTICE_MS;
 }
 
 /** Returns the dominant share of the role's branch, by weight, where it parts from the other role. */
@@ -81,8 +81,8 @@ function goesFirst(scene: Scene, role: string, other: string): boolean {
 const isGang = ({ gang, finished }: SharedJob): boolean => finished < (gang?.minCount ?? 0);
 
 /** Whether smaller tasks overtake a job that lacks only the room of other jobs' ad-hoc tasks. */
-function mustGather({ scene, past }: Moment, job: SharedJob): boolean {
-  // A small cluster has room for one gatherer, and for one gang beside it.
+function mustAccumulate({ scene, past }: Moment, job: SharedJob): boolean {
+  // A small cluster has room for one accumulating workload, and for one gang beside it.
   const isTaken = scene.jobs.some(
     (other) => other.places.length > 0 && (other === job || isGang(other) === isGang(job)),
   );
@@ -90,7 +90,7 @@ function mustGather({ scene, past }: Moment, job: SharedJob): boolean {
   // Each start of the job has used up its turn.
   const started = past.launches.findLast((launch) => launch.job.name === job.name)?.scene.nowMs;
   const sinceMs = Math.max(job.waitsSinceMs, job.retryMs, past.leaderSinceMs, started ?? 0);
-  if (scene.nowMs - sinceMs < GATHER_AFTER_MS) return false;
+  if (scene.nowMs - sinceMs < ACCUMULATE_AFTER_MS) return false;
   // A peer that has waited longer is ahead. While its like still waits, the job has no turn to lose.
   const isPeer = (other: SharedJob): boolean =>
     other.role === job.role && other.tier === job.tier && other.priority === job.priority;
@@ -123,7 +123,7 @@ function mustGather({ scene, past }: Moment, job: SharedJob): boolean {
   return (
     isOvertaken &&
     !wouldLoseItsRoom(scene, job) &&
-    hasRoom(withGatheredRoom(afterAdhocTasks(scene, job), job), job, agents) &&
+    hasRoom(withAccumulatedRoom(afterAdhocTasks(scene, job), job), job, agents) &&
     agents.some((agent) =>
       faultsOn(seenBy(scene, job), job, agent).every((code) => code.startsWith('Insufficient')),
     )

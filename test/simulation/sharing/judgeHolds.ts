@@ -29,16 +29,16 @@ import { staysWithin } from './standings.ts';
 import { roomFor } from './taskClasses.ts';
 
 /**
- * Whether the job may use the gatherer's room whatever its run time.
+ * Whether the job may use the accumulating workload's room whatever its run time.
  * Source: docs/concepts/large-pods.md.
  */
-function mayTakeHeldRoom(scene: Scene, job: SharedJob, gatherer: SharedJob): boolean {
-  if (outranks(job, gatherer) || isFollowing(scene, gatherer)) return true;
-  if (job.role === gatherer.role)
+function mayTakeHeldRoom(scene: Scene, job: SharedJob, accumulating: SharedJob): boolean {
+  if (outranks(job, accumulating) || isFollowing(scene, accumulating)) return true;
+  if (job.role === accumulating.role)
     return (
-      !outranks(gatherer, job) &&
+      !outranks(accumulating, job) &&
       gradeOfNext(scene, job) > SPARE &&
-      gradeOfNext(scene, gatherer) === SPARE
+      gradeOfNext(scene, accumulating) === SPARE
     );
   const view = { scene, entitled: entitlements(scene) };
   const isGuaranteed = (taker: SharedJob, other: SharedJob, count: number): boolean =>
@@ -47,36 +47,40 @@ function mayTakeHeldRoom(scene: Scene, job: SharedJob, gatherer: SharedJob): boo
         roomFor(taker.amounts, view.entitled.guaranteeFor(taker.role, path), used(scene, path)) >=
         count,
     );
-  // Room that a preemption holds counts as used, and may take the gatherer beyond its bounds.
+  // Room that a preemption holds counts as used, and may take the accumulating workload beyond its
+  // bounds.
   const isSettled = scene.jobs.every((other) => other === job || openRecords(other).length === 0);
-  if (isSettled && isGuaranteed(gatherer, job, quorum(gatherer))) return false;
-  if (isGuaranteed(job, gatherer, 1)) return true;
-  if (burstOf(gatherer) && !passesBursts(scene, job, gatherer)) return false;
-  const need = { job: gatherer, count: nextCount(scene, gatherer) };
+  if (isSettled && isGuaranteed(accumulating, job, quorum(accumulating))) return false;
+  if (isGuaranteed(job, accumulating, 1)) return true;
+  if (burstOf(accumulating) && !passesBursts(scene, job, accumulating)) return false;
+  const need = { job: accumulating, count: nextCount(scene, accumulating) };
   return (
-    gatherer.tier !== 'production' &&
-    policyBetween(scene, job.role, gatherer.role).reclaim === 'FairShare' &&
-    staysWithin(view, 'entitled', { job, count: 1 }, gatherer.role) &&
+    accumulating.tier !== 'production' &&
+    policyBetween(scene, job.role, accumulating.role).reclaim === 'FairShare' &&
+    staysWithin(view, 'entitled', { job, count: 1 }, accumulating.role) &&
     !(isSettled && staysWithin(view, 'entitled', need, job.role))
   );
 }
 
-/** Whether the job's run time ends before the gatherer's start. */
-function isBackfill({ nowMs }: Scene, job: SharedJob, gatherer: SharedJob): boolean {
+/** Whether the job's run time ends before the accumulating workload's start. */
+function isBackfill({ nowMs }: Scene, job: SharedJob, accumulating: SharedJob): boolean {
   const endMs = nowMs + (job.runSecondsLeft + GRACE_SECONDS) * 1000;
-  return endMs <= Date.parse(gatherer.status.gathering?.startsBy ?? '') + NOTICE_MS;
+  return endMs <= Date.parse(accumulating.status.gathering?.startsBy ?? '') + NOTICE_MS;
 }
 
-/** Returns the scene without the tasks of other jobs that end, or that the gatherer may reclaim. */
-const afterAwaitedTasks = (scene: Scene, gatherer: SharedJob): Scene =>
+/**
+ * Returns the scene without the tasks of other jobs that end, or that the accumulating workload may
+ * reclaim.
+ */
+const afterAwaitedTasks = (scene: Scene, accumulating: SharedJob): Scene =>
   dropping(scene, (pod) => {
     const owner = ownerOf(scene, pod);
-    if (owner === undefined || owner.isAdhoc) return owner !== gatherer;
-    const { reclaim } = policyBetween(scene, gatherer.role, owner.role);
-    return owner.tier === 'preemptible' && owner.role !== gatherer.role && reclaim !== 'Never';
+    if (owner === undefined || owner.isAdhoc) return owner !== accumulating;
+    const { reclaim } = policyBetween(scene, accumulating.role, owner.role);
+    return owner.tier === 'preemptible' && owner.role !== accumulating.role && reclaim !== 'Never';
   });
 
-export const GATHER_AFTER_MS = 30_000;
+export const ACCUMULATE_AFTER_MS = 30_000;
 
 /** Whether the job would borrow its room, while a job that would then be owed room has long waited. */
 export function wouldLoseItsRoom(scene: Scene, job: SharedJob): boolean {
@@ -95,7 +99,7 @@ export function wouldLoseItsRoom(scene: Scene, job: SharedJob): boolean {
       const { reclaim } = policyBetween(scene, rival.role, job.role);
       return (
         reclaim !== 'Never' &&
-        scene.nowMs - rival.waitsSinceMs >= GATHER_AFTER_MS - NOTICE_MS &&
+        scene.nowMs - rival.waitsSinceMs >= ACCUMULATE_AFTER_MS - NOTICE_MS &&
         !staysWithin(view, 'entitled', needOf(job), rival.role) &&
         staysWithin(
           after,
@@ -108,7 +112,10 @@ export function wouldLoseItsRoom(scene: Scene, job: SharedJob): boolean {
   );
 }
 
-/** Whether a framework launches on an offer from before the gathering, when a job would have started. */
+/**
+ * Whether a framework launches on an offer from before the accumulation, when a job would have
+ * started.
+ */
 const hasOlderOffer = ({ scene, job }: { scene: Scene; job: SharedJob }, sinceMs: number) =>
   job.framework !== undefined && scene.nowMs - (job.framework.answerMs ?? 0) < sinceMs + NOTICE_MS;
 
@@ -162,35 +169,40 @@ function hasLostItsStart(scene: Scene, job: SharedJob): boolean {
 }
 
 /**
- * Returns how many places on a node still wait for their instance. Room is gathered for a pending
- * Pod, so its place is void once that Pod has started, on whichever node.
+ * Returns how many places on a node still wait for their instance. Room is accumulated for a
+ * pending Pod, so its place is void once that Pod has started, on whichever node.
  */
-function openPlacesOn(scene: Scene, gatherer: SharedJob, node: string): number {
-  const { places = [], since = '' } = gatherer.status.gathering ?? {};
+function openPlacesOn(scene: Scene, accumulating: SharedJob, node: string): number {
+  const { places = [], since = '' } = accumulating.status.gathering ?? {};
   const instances = places.flatMap(({ agent, instances: own }) =>
     agent === node ? [...decodeIndexRanges(own)] : [],
   );
   const hasLeft = ({ name, instance = -1 }: LivePod): boolean =>
     instances.includes(instance) && (scene.createdMs.get(name) ?? 0) >= Date.parse(since);
-  const started = activeTasks(scene, gatherer).filter((pod) => pod.node === node || hasLeft(pod));
-  return gatherer.places.filter((name) => name === node).length - started.length;
+  const started = activeTasks(scene, accumulating).filter(
+    (pod) => pod.node === node || hasLeft(pod),
+  );
+  return accumulating.places.filter((name) => name === node).length - started.length;
 }
 
-/** A gatherer has more places than waiting instances if one has finished. It needs no surplus place. */
-function freePlacesElsewhere(scene: Scene, gatherer: SharedJob, node: string): number {
+/**
+ * An accumulating workload has more places than waiting instances if one has finished. It needs no
+ * surplus place.
+ */
+function freePlacesElsewhere(scene: Scene, accumulating: SharedJob, node: string): number {
   return scene.agents
     .filter(({ name }) => name !== node)
     .map((agent) => {
-      const places = openPlacesOn(scene, gatherer, agent.name);
-      const room = Math.floor(freeOn(scene, agent, 'cpus').unreserved / cpus(gatherer));
+      const places = openPlacesOn(scene, accumulating, agent.name);
+      const room = Math.floor(freeOn(scene, agent, 'cpus').unreserved / cpus(accumulating));
       return Math.max(0, Math.min(places, room));
     })
     .reduce((sum, count) => sum + count, 0);
 }
 
 /** The victims of a gang are a part of its places, also while they run on during a framework's warning. */
-function cpusOfVictims({ pods }: Scene, gatherer: SharedJob, node: string): number {
-  const victims = openRecords(gatherer).flatMap((record) => record.victims);
+function cpusOfVictims({ pods }: Scene, accumulating: SharedJob, node: string): number {
+  const victims = openRecords(accumulating).flatMap((record) => record.victims);
   return pods
     .filter((pod) => pod.node === node && victims.some(({ uid }) => uid === pod.uid))
     .reduce((sum, pod) => sum + cpus(pod), 0);
@@ -202,20 +214,21 @@ export const holds: SharingOracle = {
     if (agent === undefined || heldPlaces(job).includes(pod.node)) return;
     const soon = dropping(scene, ({ state }) => state === 'terminating');
     const left = freeOn(soon, agent, 'cpus').unreserved - cpus(pod);
-    for (const gatherer of scene.jobs) {
+    for (const accumulating of scene.jobs) {
       // A gang that has timed out or lost a member gives up its places a second before their record.
-      if (isBackingOff(scene, gatherer) || hasLostItsStart(scene, gatherer)) continue;
-      const sinceMs = Date.parse(gatherer.status.gathering?.since ?? '');
-      const places = openPlacesOn(scene, gatherer, pod.node);
-      const lacking = waitingCount(scene, gatherer) - freePlacesElsewhere(soon, gatherer, pod.node);
+      if (isBackingOff(scene, accumulating) || hasLostItsStart(scene, accumulating)) continue;
+      const sinceMs = Date.parse(accumulating.status.gathering?.since ?? '');
+      const places = openPlacesOn(scene, accumulating, pod.node);
+      const lacking =
+        waitingCount(scene, accumulating) - freePlacesElsewhere(soon, accumulating, pod.node);
       if (
-        left + cpusOfVictims(soon, gatherer, pod.node) >=
-          Math.min(places, lacking) * cpus(gatherer) ||
+        left + cpusOfVictims(soon, accumulating, pod.node) >=
+          Math.min(places, lacking) * cpus(accumulating) ||
         scene.nowMs - sinceMs < NOTICE_MS
       )
         continue;
       if (hasOlderOffer({ scene, job }, sinceMs)) continue;
-      if (!mayTakeHeldRoom(scene, job, gatherer) && !isBackfill(scene, job, gatherer))
+      if (!mayTakeHeldRoom(scene, job, accumulating) && !isBackfill(scene, job, accumulating))
         yield 'a task takes room that is gathered for another job';
     }
   },

@@ -8,7 +8,7 @@ import { DEFAULT_POLICY, hasUnknownDemand, ROOT, type Scene } from './scene.ts';
 
 /** The cluster is at rest after this time without a change. */
 const QUIET_MS = 4000;
-/** A rest waits this long for a gatherer to start. */
+/** A rest waits this long for an accumulating workload to start. */
 const FOLLOW_MS = 70_000;
 
 /** The reference computes entitlements from the real demand, which Mezzo may not know. */

@@ -4,7 +4,7 @@ import { meetsRefusedLimit, outranks, ranksAbove } from '../untidy/reference.ts'
 import { breaksBurst } from './bursts.ts';
 import { COVERS } from './entitlements.ts';
 import { type Past, SLACK_SECONDS, type Suspicion } from './oracle.ts';
-import { backedByBorrowers, hasRoom, withGatheredRoom } from './room.ts';
+import { backedByBorrowers, hasRoom, withAccumulatedRoom } from './room.ts';
 import {
   ageSeconds,
   hasKnownSize,
@@ -46,7 +46,7 @@ export const unheldAgents = (scene: Scene, job: SharedJob): readonly Agent[] =>
     ),
   );
 
-/** Only one gang gathers at a time, and no gang starts without gathering its places. */
+/** Only one gang accumulates at a time, and no gang starts without accumulating its places. */
 export const awaitsOtherGang = (scene: Scene, job: SharedJob): boolean =>
   nextCount(scene, job) > 1 &&
   scene.jobs.some(
@@ -88,7 +88,7 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
   const who = nextCount(scene, job) > 1 ? 'a gang' : 'an instance';
   const agents = unheldAgents(scene, job);
   const fitsIn = (after: Scene): boolean => {
-    const held = withGatheredRoom(after, job);
+    const held = withAccumulatedRoom(after, job);
     return hasRoom(job.tier === 'production' ? backedByBorrowers(held) : held, job, agents);
   };
   if (fitsIn(scene))

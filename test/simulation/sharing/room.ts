@@ -124,10 +124,10 @@ export function placing(scene: Scene, job: SharedJob, node: string): Scene {
 }
 
 /**
- * Returns the scene with the room that is gathered against the job. A hold is what is free on its
- * agent, up to the size of the instance, and counts as consumed.
+ * Returns the scene with the room that is accumulated against the job. A hold is what is free on
+ * its agent, up to the size of the instance, and counts as consumed.
  */
-export function withGatheredRoom(scene: Scene, job: SharedJob): Scene {
+export function withAccumulatedRoom(scene: Scene, job: SharedJob): Scene {
   let held = scene;
   for (const other of scene.jobs) {
     if (other.name === job.name || outranks(job, other) || waitingCount(scene, other) <= 0)

@@ -36,7 +36,7 @@ export interface SharedJob extends Job {
   readonly gang: AdhocJobObject['spec']['gang'];
   /** Set for a part of a gang: the name of that gang. `gang` then has the minimum of the part. */
   readonly partOf?: string | undefined;
-  /** The agent of each instance for which room is gathered, as the operator records it. */
+  /** The agent of each instance for which room is accumulated, as the operator records it. */
   readonly places: readonly string[];
 }
 
@@ -81,13 +81,13 @@ export const ageSeconds = ({ nowMs, createdMs }: Scene, pod: LivePod): number =>
 
 export const openRecords = ({ status }: Job) => (status.preemptions ?? []).filter(isOpen);
 
-/** Returns the agent of each instance that has gathered room or the room of a preemption. */
+/** Returns the agent of each instance that has accumulated room or the room of a preemption. */
 export function heldPlaces(job: SharedJob): readonly string[] {
-  const isGathered = (instance: number): boolean =>
+  const isAccumulated = (instance: number): boolean =>
     (job.status.gathering?.places ?? []).some(({ instances }) =>
       decodeIndexRanges(instances).has(instance),
     );
-  const records = openRecords(job).filter(({ instance }) => !isGathered(instance));
+  const records = openRecords(job).filter(({ instance }) => !isAccumulated(instance));
   // The status of a guest's PodSet also stores the room that its old Pods have left.
   const { successors = [] } = job.status as { successors?: readonly { agent: string }[] };
   return [...job.places, ...[...records, ...successors].map(({ agent }) => agent)];
@@ -102,7 +102,10 @@ export const waitingJobs = (scene: Scene): readonly SharedJob[] =>
 export const hasUnknownDemand = (scene: Scene, job: Job): boolean =>
   job.framework?.sendsNoRequest === true && waitingCount(scene, job) > 0;
 
-/** False for a silent framework until it has shown a task. Mezzo then neither gathers nor frees room for it. */
+/**
+ * False for a silent framework until it has shown a task. Mezzo then neither accumulates nor frees
+ * room for it.
+ */
 export const hasKnownSize = (scene: Scene, job: SharedJob): boolean =>
   !isSilent(job.framework) ||
   activeTasks(scene, job).length + job.finished > 0 ||

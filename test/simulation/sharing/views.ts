@@ -46,8 +46,8 @@ function afterOlderRecords(whole: Scene, added: readonly PreemptionRecord[]): Sc
   return scene;
 }
 
-/** Adds a task for each place that another job gathers. */
-function withGatherers(scene: Scene, taker: SharedJob): Scene {
+/** Adds a task for each place that another job accumulates. */
+function withAccumulations(scene: Scene, taker: SharedJob): Scene {
   let filled = scene;
   for (const job of scene.jobs)
     for (const node of job === taker ? [] : job.places)
@@ -73,7 +73,7 @@ const MAX_RIVALS = 3;
 /**
  * Yields the views in which the operator may have decided on the `added` records, the plainest
  * first. It may not have noticed the latest changes of demand and settings, and it may have
- * promised gathered or free room to other tasks.
+ * promised accumulated or free room to other tasks.
  */
 export function* viewsOf(
   whole: Scene,
@@ -85,7 +85,7 @@ export function* viewsOf(
   for (const then of [whole, ...recent]) {
     const entitled = entitlements(then);
     const plain = { ...settled, roles: then.roles, quotas: then.quotas, agents: then.agents };
-    for (const start of new Set([plain, withGatherers(plain, taker)]))
+    for (const start of new Set([plain, withAccumulations(plain, taker)]))
       for (const scene of withRivals(start, taker, MAX_RIVALS)) yield { scene, entitled };
   }
 }

@@ -4,7 +4,10 @@ import { Run } from './run.ts';
 
 const JOB = { kind: 'job', instances: 1, cpus: 2, isAdhoc: true, tier: 'preemptible' } as const;
 
-/** Room is gathered for `large` of role `a`. Before it is complete, a rival of role `c` needs all of it. */
+/**
+ * Room is accumulated for `large` of role `a`. Before it is complete, a rival of role `c` needs all
+ * of it.
+ */
 async function completeRoom(large: object, rival: object) {
   const run = new Run({ actions: [] }, { seed: '1' });
   run.begin([]);

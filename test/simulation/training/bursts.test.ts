@@ -248,7 +248,8 @@ test('a gang that hangs stays for its run time, and its role pauses for as long 
   expect([wide(), trial.victims.size]).toEqual([32, 0]);
   await trial.play([], 120);
   expect(gpusOf(trial, 'small')).toBe(32);
-  // It ran 41 minutes beyond the usual 79. The new leader adds three times the gathering to that.
+  // It ran 41 minutes beyond the usual 79. The new leader adds three times the accumulation to
+  // that.
   await trial.play([], 45 * 60);
   expect([wide(), statusOf(trial, 'wide-2').burst]).toEqual([0, undefined]);
   expect(why('wide-2')).toContain('because role b has just had one');

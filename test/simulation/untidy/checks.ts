@@ -1,3 +1,4 @@
+import { accumulatesOn } from './accumulated.ts';
 import { freeOn } from './books.ts';
 import {
   type Agent,
@@ -8,7 +9,6 @@ import {
   type LivePod,
   RESOURCES,
 } from './cluster.ts';
-import { gathersOn } from './gathered.ts';
 import { faultsOn, without } from './reference.ts';
 
 export const isTooSmall = (job: Job, { allocatable }: Agent): boolean =>
@@ -53,7 +53,7 @@ const OCCUPANTS: { readonly [code: string]: Test } = {
   },
   HeldForThisJob: (cluster, job, agent) =>
     holdsRoomOn(job, agent) ||
-    (gathersOn(job).includes(agent.name) && fitsWithout(cluster, job, agent, [])),
+    (accumulatesOn(job).includes(agent.name) && fitsWithout(cluster, job, agent, [])),
   HeldForOtherJob: (cluster, job, agent) =>
     cluster.jobs.some((other) => other !== job && holdsRoomOn(other, agent)) ||
     (holdsOn(cluster, agent).length > 0 &&

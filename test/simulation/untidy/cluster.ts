@@ -77,7 +77,9 @@ export interface Job extends Shape {
   readonly framework?: FrameworkHabits | undefined;
   /** True if the tasks end by themselves, as those of an AdhocJob or a batch Job do. */
   readonly isAdhoc?: boolean;
-  /** True for a service that had all its tasks when gathering began, and was not preempted since. */
+  /**
+   * True for a service that had all its tasks when accumulation began, and was not preempted since.
+   */
   readonly isEstablished?: boolean;
   /** True while the job may not preempt, because too many of its attempts were abandoned. */
   readonly isPaused?: boolean;

@@ -1,3 +1,4 @@
+import { withHoldsAgainst } from './accumulated.ts';
 import {
   type Cluster,
   isOpen,
@@ -8,7 +9,6 @@ import {
 } from './cluster.ts';
 import { growsInto } from './essential.ts';
 import type { Finding } from './finding.ts';
-import { withHoldsAgainst } from './gathered.ts';
 import {
   faultsOn,
   fits,
@@ -180,7 +180,7 @@ function afterPlans(cluster: Cluster, plans: readonly Plan[]): Cluster {
   return state;
 }
 
-/** Gathered holds yield to the holds of preemptions, so they take only the room that is left. */
+/** Accumulated holds yield to the holds of preemptions, so they take only the room that is left. */
 const roomAfter = (cluster: Cluster, job: Job, plans: readonly Plan[]): Cluster =>
   withHoldsAgainst(afterPlans(withoutReplaced(cluster, plans), plans), job);
 

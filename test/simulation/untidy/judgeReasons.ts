@@ -1,4 +1,5 @@
 import { parseQuantity } from '../../../common/schema/quantity.ts';
+import { accumulatesOn, withHoldsAgainst, withHoldsOfOthers } from './accumulated.ts';
 import { reservedFor } from './books.ts';
 import { isCheckTrue, isTooSmall } from './checks.ts';
 import {
@@ -11,7 +12,6 @@ import {
   waitingCount,
 } from './cluster.ts';
 import type { Finding } from './finding.ts';
-import { gathersOn, withHoldsAgainst, withHoldsOfOthers } from './gathered.ts';
 import {
   faultsOn,
   freeRoom,
@@ -133,7 +133,7 @@ const CLAIMS: readonly Claim[] = [
   {
     name: 'room is being gathered',
     pattern: /capacity is being reserved on ([\w-]+)/,
-    isTrue: (_cluster, job, agent = '') => gathersOn(job).includes(agent),
+    isTrue: (_cluster, job, agent = '') => accumulatesOn(job).includes(agent),
   },
 ];
 
@@ -151,7 +151,7 @@ function wouldEvict(cluster: Cluster, job: Job): boolean {
   );
 }
 
-/** A search for victims may use the gathered room of the jobs that must yield to this one. */
+/** A search for victims may use the accumulated room of the jobs that must yield to this one. */
 const CLAIMS_ABOUT_PREEMPTION: readonly Claim[] = [
   {
     name: 'preemption would not help',
@@ -256,7 +256,10 @@ const falseClaims = (
     )
     .map(({ name }) => `"${name}" is false`);
 
-/** The reference subtracts only gathered holds from free room, so it judges only the cause of a hold. */
+/**
+ * The reference subtracts only accumulated holds from free room, so it judges only the cause of a
+ * hold.
+ */
 function codesOf(check: string, cause: string | undefined): readonly string[] {
   if (cause === undefined) return [check];
   return cause.startsWith('HeldFor') ? [cause] : [cause, check];

@@ -2,10 +2,10 @@ import { isWithinShare } from '../swarm/judges/demands.ts';
 import type { Judge } from '../swarm/judges/judge.ts';
 import { readRest } from '../swarm/judges/restScene.ts';
 import { Run } from '../swarm/run.ts';
+import { judgeAccumulation } from './accumulated.ts';
 import type { Change } from './changes.ts';
 import { type Cluster, isOpen, type Job, type LivePod } from './cluster.ts';
 import type { Finding } from './finding.ts';
-import { judgeGathering } from './gathered.ts';
 import { judgeReasons } from './judgeReasons.ts';
 import { judgeReservations } from './judgeReservations.ts';
 import { judgeWaiting } from './judgeWaiting.ts';
@@ -88,4 +88,4 @@ const unclosed = ({ jobs }: Cluster): readonly Finding[] =>
     })),
   );
 
-const JUDGES = [judgeReasons, judgeReservations, judgeGathering, unclosed];
+const JUDGES = [judgeReasons, judgeReservations, judgeAccumulation, unclosed];

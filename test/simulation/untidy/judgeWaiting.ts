@@ -1,7 +1,7 @@
+import { withHoldsAgainst } from './accumulated.ts';
 import { type Cluster, type Job, type LivePod, waitingCount } from './cluster.ts';
 import { reportsBudget, reportsKeptVictim } from './essential.ts';
 import type { Finding } from './finding.ts';
-import { withHoldsAgainst } from './gathered.ts';
 import { describeWitness, faultsOn, freeRoom, legalPreemption } from './reference.ts';
 
 /**

@@ -22,7 +22,9 @@ const describeAmounts = (amounts: Amounts): string =>
 export const describeChange = ({ kind, name, ...rest }: Change): string =>
   `${kind} ${name} ${compact(rest)}`;
 
-/** Describes the start or end of a Pod, and the changes of preemption records and gathered room. */
+/**
+ * Describes the start or end of a Pod, and the changes of preemption records and accumulated room.
+ */
 export function describeCommit({ ref, change }: Commit): readonly string[] {
   if (ref.plural === PODS.plural) {
     if (change.type === 'deleted') return [];
@@ -33,10 +35,10 @@ export function describeCommit({ ref, change }: Commit): readonly string[] {
   }
   const records = (job: unknown) =>
     (job as ServiceJobObject | undefined)?.status?.preemptions ?? [];
-  const [gathered, gathers] = [change.previous, change.object].map((job) =>
+  const [accumulated, accumulates] = [change.previous, change.object].map((job) =>
     compact((job as ServiceJobObject | undefined)?.status?.gathering ?? {}),
   );
-  const gathering = `${change.object.metadata.name} gathers ${gathers || 'no more'}`;
+  const gathering = `${change.object.metadata.name} gathers ${accumulates || 'no more'}`;
   const [had, has] = [change.previous, change.object].map((job) =>
     compact((job as ServiceJobObject | undefined)?.status?.burst ?? {}),
   );
@@ -48,7 +50,7 @@ export function describeCommit({ ref, change }: Commit): readonly string[] {
       ({ preemptor, instance, phase, rule, agent, victims, moves = [], message = '' }) =>
         `preemption (${rule}) for ${preemptor} #${instance} on ${agent} is ${phase}: [${[...victims.map(({ pod }) => pod), ...moves.map(({ pod, to }) => `${pod}>${to}`)].join(' ')}] ${message}`,
     )
-    .concat(gathers === gathered ? [] : [gathering])
+    .concat(accumulates === accumulated ? [] : [gathering])
     .concat(has === had ? [] : [`${change.object.metadata.name} bursts ${has || 'no more'}`]);
 }
 

@@ -46,8 +46,8 @@ const isFailed = ({ status }: ServiceJobObject): boolean => status?.update?.stat
 
 /**
  * Follows the API server's writes, and adds to the cluster the facts that depend on their order:
- * which Quotas are in effect, which services are being updated, which may use gathered room, which
- * replicas have left, and which jobs pause their preemptions.
+ * which Quotas are in effect, which services are being updated, which may use accumulated room,
+ * which replicas have left, and which jobs pause their preemptions.
  */
 export class Observer {
   readonly api: FakeApiServer;
@@ -67,7 +67,7 @@ export class Observer {
       const { plural } = commit.ref;
       if (plural === SERVICE_JOBS.plural) this.#serviceChanged(commit);
       if (plural === PODS.plural) this.#podChanged(commit);
-      else this.#noteGathering(asJobCommit(commit));
+      else this.#noteAccumulation(asJobCommit(commit));
       if (plural === PODS.plural && this.#updates.size > 0) this.#endUpdates();
       // The user's writes of one moment are judged together, in the order of their age.
       if (commit.by.startsWith('operator') || plural === PODS.plural) this.#reviewQuotas();
@@ -128,8 +128,10 @@ export class Observer {
     if (this.#ledger.review(quotas, this.cluster, this.api.clock.nowMs())) this.onQuota();
   }
 
-  /** When a job begins to gather room, notes the services that have had all their tasks before. */
-  #noteGathering({ change: { object, previous } }: Commit): void {
+  /**
+   * When a job begins to accumulate room, notes the services that have had all their tasks before.
+   */
+  #noteAccumulation({ change: { object, previous } }: Commit): void {
     const [since, former] = [object, previous].map(
       (version) => (version as ServiceJobObject | undefined)?.status?.gathering?.since,
     );

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { Quota } from '../safety/facts/quotaRules.ts';
+import { judgeAccumulation } from './accumulated.ts';
 import type { Agent, Cluster, Job, LivePod, PreemptionRecord } from './cluster.ts';
-import { judgeGathering } from './gathered.ts';
 import { judgeReasons } from './judgeReasons.ts';
 import { judgeWaiting } from './judgeWaiting.ts';
 import { faultsOfPod } from './placementLog.ts';
@@ -199,7 +199,7 @@ test.each(CASES)('the reference $name', ({ cluster: differences, waiting, answer
   expect(found ?? 'none').toBe(answer);
 });
 
-const gathering = (node: string): Job['status'] => ({
+const accumulating = (node: string): Job['status'] => ({
   gathering: {
     phase: 'Gathering',
     places: [{ agent: node, instances: '0' }],
@@ -211,13 +211,13 @@ const gathering = (node: string): Job['status'] => ({
 });
 const BATCH = job('batch', { ...SMALL, isAdhoc: true });
 
-/** `large` gathers on n1, where 1 CPU is free and `batch` has the other. `ops` fills n2. */
-const whileGathering = (waiting: Job, large: Partial<Job> = {}): Cluster => ({
+/** `large` accumulates on n1, where 1 CPU is free and `batch` has the other. `ops` fills n2. */
+const whileAccumulating = (waiting: Job, large: Partial<Job> = {}): Cluster => ({
   agents: [agent('n1'), agent('n2')],
   jobs: [
     BATCH,
     { ...OPS, tier: 'production' },
-    job('large', { status: gathering('n1'), ...large }),
+    job('large', { status: accumulating('n1'), ...large }),
     waiting,
   ],
   pods: [pod(BATCH, 'n1'), pod({ ...OPS, tier: 'production' }, 'n2')],
@@ -233,17 +233,20 @@ test.each<[string, Partial<Job>, boolean]>([
   ['is due to a service that ran before', { isEstablished: true }, true],
   ['is due to a job within its guarantee', { role: 'db' }, true],
 ])('gathered room %s', (_name, more, isDue) => {
-  const findings = judgeWaiting(whileGathering(job('small', { ...SMALL, ...more })), () => false);
+  const findings = judgeWaiting(
+    whileAccumulating(job('small', { ...SMALL, ...more })),
+    () => false,
+  );
   expect(findings.map(({ kind }) => kind)).toEqual(isDue ? ['free room is not used'] : []);
 });
 
 test.each<[string | undefined, Partial<Job>]>([
   [undefined, {}],
   ['room is gathered for a job that does not wait', { instances: 0 }],
-  ['room is gathered where it cannot become enough', { status: gathering('n2') }],
+  ['room is gathered where it cannot become enough', { status: accumulating('n2') }],
   ['room is gathered where it cannot become enough', { amounts: { cpus: 3 } }],
 ])('the verdict on gathered room is: %s', (kind, large) => {
-  expect(judgeGathering(whileGathering(LOW, large))[0]?.kind).toBe(kind);
+  expect(judgeAccumulation(whileAccumulating(LOW, large))[0]?.kind).toBe(kind);
 });
 
 test.each<[string, number, boolean]>([
@@ -253,7 +256,7 @@ test.each<[string, number, boolean]>([
 ])('the cause %s for a task of %d CPUs is %s', (cause, cpus, isTrue) => {
   const heldBack = [{ check: 'Insufficient:cpus', cause, agents: 1 }];
   const pending = { instances: 1, since: '', summary: '', heldBack };
-  const cluster = whileGathering(job('small', { amounts: { cpus }, status: { pending } }));
+  const cluster = whileAccumulating(job('small', { amounts: { cpus }, status: { pending } }));
   const messages = judgeReasons(cluster).map(({ message }) => message);
   expect(messages.filter((message) => message.includes('small reports'))).toEqual(
     isTrue ? [] : [expect.stringContaining(`heldBack is false: ${cause} (it has 1 × Insufficient`)],
@@ -315,7 +318,9 @@ test.each([true, false])(
       summary: 'preemption pauses until 12:00',
       heldBack: [],
     };
-    const findings = judgeReasons(whileGathering(job('small', { isPaused, status: { pending } })));
+    const findings = judgeReasons(
+      whileAccumulating(job('small', { isPaused, status: { pending } })),
+    );
     expect(findings.some(({ kind }) => kind === '"preemption pauses" is false')).toBe(!isPaused);
   },
 );

@@ -8,7 +8,7 @@ import { sum } from '../untidy/cluster.ts';
 import { type Case, generateCase, type WorkPlan } from './generate.ts';
 import { applyObject, type Written, writePolicy, writeWork } from './manifest.ts';
 
-/** Long enough for evictions, reclaim, and the gathering that begins after 30 seconds. */
+/** Long enough for evictions, reclaim, and the accumulation that begins after 30 seconds. */
 const SETTLE_SECONDS = 45;
 
 /** Returns one answer for each workload of the manifest. */

@@ -24,7 +24,7 @@ export function dueTasks(
   const waiting = scheduler.waiting().filter(({ isExpected }) => !isExpected);
   if (waiting.length === 0 || launches.length > MAX_LAUNCHES) return [];
   const { starting = [], growing = [] } = Object.groupBy(
-    holds.gathered.gatherers(() => false),
+    holds.accumulated.accumulations(() => false),
     ({ record }) => (record.phase === 'Starting' ? 'starting' : 'growing'),
   );
   const fixed = [

@@ -36,7 +36,7 @@ import * as binding from '../../../operator/src/reservations/binding.ts';
 import * as leaderTrial from '../../../operator/src/runtime/leaderTrial.ts';
 import * as refusedEvictions from '../../../operator/src/scheduler/evictions/refusedEvictions.ts';
 import * as decideReplacement from '../../../operator/src/scheduler/holds/decideReplacement.ts';
-import * as decideReview from '../../../operator/src/scheduler/passes/gathering/decideReview.ts';
+import * as decideReview from '../../../operator/src/scheduler/passes/accumulation/decideReview.ts';
 import * as gatherMovers from '../../../operator/src/scheduler/passes/moves/gatherMovers.ts';
 import * as movePasses from '../../../operator/src/scheduler/passes/moves/movePasses.ts';
 import * as reviewMoves from '../../../operator/src/scheduler/passes/moves/reviewMoves.ts';
@@ -76,7 +76,7 @@ export const FIXED_TIMES: readonly TimeSection[] = [
         'The longest time for which a Pod is safe from fair shares because two roles have evicted each other in turn.',
       ],
       [
-        nextInLine.GATHER_AFTER_MS,
+        nextInLine.ACCUMULATE_AFTER_MS,
         'How long a Pod is pending before Mezzo starts to reserve capacity for it.',
       ],
       [

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { rolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import type { Burst } from '../../../../common/schema/crd/gathering.ts';
+import type { Burst } from '../../../../common/schema/crd/accumulation.ts';
 import { serviceKey } from '../../../../test/support/placement/serviceKey.ts';
 import { cpuAgent, cpuTask, poolAgent } from '../../../../test/support/placement/smallCluster.ts';
 import {

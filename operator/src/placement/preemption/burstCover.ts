@@ -2,7 +2,7 @@ import { minimumSizeOf } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
 import { fits, type Resources } from '../../../../common/model/resources.ts';
-import type { Burst } from '../../../../common/schema/crd/gathering.ts';
+import type { Burst } from '../../../../common/schema/crd/accumulation.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import { holdsAgainst } from '../../sharing/decideBurst.ts';
 import type { TaskView } from '../../tasks/taskView.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { rolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import type { Burst } from '../../../../common/schema/crd/gathering.ts';
+import type { Burst } from '../../../../common/schema/crd/accumulation.ts';
 import { guestPod } from '../../../../test/support/guestPod.ts';
 import { serviceKey } from '../../../../test/support/placement/serviceKey.ts';
 import { cpuAgent, cpuTask } from '../../../../test/support/placement/smallCluster.ts';
@@ -16,11 +16,11 @@ import { booksOf, reclaiming, tasksOf } from '../../../../test/support/shareBook
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import {
   isOvertaken,
-  mayUseGathered,
+  mayUseAccumulated,
   precedes,
   type Reclaimers,
   wouldBeReclaimed,
-} from '../gathering/rules.ts';
+} from '../accumulation/rules.ts';
 import { decidePreemption } from './decidePreemption.ts';
 import { hasVictims } from './hasVictims.ts';
 import { keepsSuccessorFromTier } from './protection.ts';
@@ -205,17 +205,17 @@ test.each<Case & { count?: number; terms?: Partial<Parameters<typeof decidePreem
   expect(noPlan?.why).toEqual(why && expect.stringMatching(why));
 });
 
-const GATHERER = groupOf('batch', 6);
+const ACCUMULATING = groupOf('batch', 6);
 const SHARED_LIMIT = [{ ...reclaiming('FairShare', 'org'), limits: { cpus: 6000 } }];
 const IN_ROLE = { role: rolePath('batch') };
 
 // biome-ignore format: a table
-test.each<Case & { gatherer?: TaskGroup; startsByMs?: number; isEstablished?: boolean; awaitsOtherRoom?: boolean; may: boolean; goesFirst?: boolean }>([
+test.each<Case & { accumulating?: TaskGroup; startsByMs?: number; isEstablished?: boolean; awaitsOtherRoom?: boolean; may: boolean; goesFirst?: boolean }>([
   { when: 'it could reclaim the capacity', may: true },
   { when: 'reclaim is off', roles: [reclaiming('Never')], may: false },
   { when: 'it has a guarantee', roles: [reclaiming('Never'), guaranteed('web', 3)], may: true },
   { when: 'both have one', roles: [reclaiming('Never'), guaranteed('web', 3), guaranteed('batch', 12)], tasks: [task('a', 3)], may: false },
-  { when: "the gatherer's role borrows a limit that both share", roles: SHARED_LIMIT, group: { role: rolePath('org/a') }, gatherer: groupOf('org/b', 1), tasks: [task('a', 3, { role: 'org/b' }), task('b', 3, { role: 'org/b' })], may: true },
+  { when: "the gatherer's role borrows a limit that both share", roles: SHARED_LIMIT, group: { role: rolePath('org/a') }, accumulating: groupOf('org/b', 1), tasks: [task('a', 3, { role: 'org/b' }), task('b', 3, { role: 'org/b' })], may: true },
   { when: 'the capacity is for a burst against it', bursts: burstOf('batch', ['web'], 6), may: false },
   { when: 'the capacity is for a burst against others', bursts: burstOf('batch', ['other'], 6), may: true, goesFirst: false },
   { when: 'it is a peer', group: IN_ROLE, may: false },
@@ -226,10 +226,10 @@ test.each<Case & { gatherer?: TaskGroup; startsByMs?: number; isEstablished?: bo
   { when: 'it ends too late', group: IN_ROLE, startsByMs: 99, may: false },
   { when: 'it was whole before', group: IN_ROLE, isEstablished: true, may: true, goesFirst: false },
   { when: 'it was whole, but must look beside a burst', group: IN_ROLE, isEstablished: true, awaitsOtherRoom: true, may: false },
-])('a task may use gathered room if $when: $may', ({ gatherer = GATHERER, startsByMs, isEstablished = false, awaitsOtherRoom = false, may, goesFirst = may, ...row }) => {
-  const { state, group } = situation({ tasks: [task('a', 6)], others: [gatherer], ...row });
-  const rivals = { state, group, gatherer, pool: 'default' };
-  expect(mayUseGathered({ ...rivals, goneByMs: () => 100, startsByMs, isEstablished, awaitsOtherRoom })).toBe(may);
+])('a task may use gathered room if $when: $may', ({ accumulating = ACCUMULATING, startsByMs, isEstablished = false, awaitsOtherRoom = false, may, goesFirst = may, ...row }) => {
+  const { state, group } = situation({ tasks: [task('a', 6)], others: [accumulating], ...row });
+  const rivals = { state, group, accumulating, pool: 'default' };
+  expect(mayUseAccumulated({ ...rivals, goneByMs: () => 100, startsByMs, isEstablished, awaitsOtherRoom })).toBe(may);
   expect(precedes(rivals)).toBe(goesFirst);
 });
 
@@ -266,11 +266,11 @@ test.each<Case & { held?: Partial<TaskGroup>; hasBurst?: true; endsFirst?: boole
   { when: 'one of these may end first', tasks: [task('a', 6), task('b', 1, OWN)], runsAtMost: 1, endsFirst: true, is: true },
   { when: 'that job can run a further task', tasks: [task('a', 6), task('b', 1, OWN)], runsAtMost: 2, is: true },
 ])('room for a task of 6 CPUs is gathered in vain if $when: $is', ({ held, hasBurst, endsFirst, runsAtMost = Infinity, is, ...row }) => {
-  const gatherer = groupOf('batch', 6, held);
-  const { state, group, tasks } = situation({ tasks: [task('a', 6)], others: [gatherer], ...row });
+  const accumulating = groupOf('batch', 6, held);
+  const { state, group, tasks } = situation({ tasks: [task('a', 6)], others: [accumulating], ...row });
   const canRun: Reclaimers['canRun'] = ({ role }, stay) => tasks.filter((each) => each.role === role && stay(each)).length < runsAtMost;
-  const reclaimers = { groups: () => [gatherer, group], canRun, ...(hasBurst && { hasBurst }) };
-  expect(wouldBeReclaimed(state, state.forecast.place(gatherer, AGENT), reclaimers, () => (endsFirst ? tasks : []))).toBe(is);
+  const reclaimers = { groups: () => [accumulating, group], canRun, ...(hasBurst && { hasBurst }) };
+  expect(wouldBeReclaimed(state, state.forecast.place(accumulating, AGENT), reclaimers, () => (endsFirst ? tasks : []))).toBe(is);
   expect(state.forecast.hasLeaving).toBe(false);
 });
 

@@ -23,7 +23,7 @@ import { SMALLEST_TASK } from '../frameworks/offerUse.ts';
 import { adviseTaskSize } from '../frameworks/taskSizeAdvice.ts';
 import type { WaitingLine } from '../frameworks/waitingTasks.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
-import { placesOf } from '../records/gatheringRecords.ts';
+import { placesOf } from '../records/accumulationRecords.ts';
 import { isOpen } from '../records/preemptionRecords.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
 import { explainWaiting } from './explainWaiting.ts';

@@ -179,8 +179,8 @@ export function fitsInOwnHolds(
 }
 
 /**
- * A simulation treats the room of these tasks and holds as free. It also treats all gathered room
- * as free, because an update may take that room.
+ * A simulation treats the room of these tasks and holds as free. It also treats all accumulated
+ * room as free, because an update may take that room.
  */
 interface LeftOut {
   readonly victims: readonly TaskView[];

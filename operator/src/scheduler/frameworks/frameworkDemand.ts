@@ -156,9 +156,9 @@ export class FrameworkDemand {
     const { object, member } = this.#subscriber;
     const isAway = this.#isResuming || this.#sources.allocation().member(framework) === undefined;
     if (!isAway || this.#isGone()) return;
-    // Gathered room would not have come back to the framework if it had been connected.
-    const gatherers = this.#sources.holds().gathered.gatherers(() => false);
-    if (gatherers.some(({ places }) => places.some((place) => place.agent === agent))) return;
+    // Accumulated room would not have come back to the framework if it had been connected.
+    const accumulations = this.#sources.holds().accumulated.accumulations(() => false);
+    if (accumulations.some(({ places }) => places.some((place) => place.agent === agent))) return;
     const heldOn = this.#heldOn();
     const isHeir = ({ need, instance }: WaitingTask): boolean =>
       need.role === role &&

@@ -16,7 +16,7 @@ import type { ClaimSources } from './templateClaims.ts';
 export interface FrameworkSources extends ClaimSources {
   readonly world: World;
   readonly allocation: () => AllocationState;
-  readonly holds: () => Pick<Holds, 'list' | 'comingRoom' | 'gathered'>;
+  readonly holds: () => Pick<Holds, 'list' | 'comingRoom' | 'accumulated'>;
 }
 
 /** A connected framework in one role. */

@@ -8,7 +8,7 @@ import {
 } from '../../../../common/schema/crd/frameworkReclaim.ts';
 import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
-import { placesOf } from '../records/gatheringRecords.ts';
+import { placesOf } from '../records/accumulationRecords.ts';
 import { isOpen } from '../records/preemptionRecords.ts';
 import { type PreemptionRecords, roomRecordsOf } from '../workload.ts';
 import type { RoomBackOff } from './decideBackOff.ts';
@@ -25,11 +25,11 @@ export const storedPreemptions = memoize((object: FrameworkObject) => {
 /** Returns the tasks for which the status of a Framework holds room, by instance. */
 export const storedTasksOf = memoize((object: FrameworkObject) => {
   const { gathering, role: latest = '*' } = object.status?.reclaim ?? {};
-  const gathered = gathering
+  const accumulated = gathering
     ? placesOf(gathering).map(({ instance, agent }) => ({ ...gathering, instance, agent }))
     : [];
   return new Map(
-    [...gathered, ...storedPreemptions(object).filter(isOpen)].map(
+    [...accumulated, ...storedPreemptions(object).filter(isOpen)].map(
       ({ instance, agent, role = latest, resources }) => {
         const need: Need = {
           role: rolePath(role),
@@ -66,20 +66,20 @@ export function reclaimStatus(
   };
   const preemptor = frameworkTitleOf(object);
   const preemptions = given.map((each) => ({ role: roleOf(each.instance), ...each, preemptor }));
-  const gathered = gathering && {
+  const accumulated = gathering && {
     ...gathering,
     role: roleOf(placesOf(gathering)[0]?.instance ?? 0),
   };
   return {
     // The default for stored records that name no role.
-    role: (preemptions.find(isOpen) ?? preemptions.at(-1) ?? gathered)?.role ?? roleOf(0),
+    role: (preemptions.find(isOpen) ?? preemptions.at(-1) ?? accumulated)?.role ?? roleOf(0),
     tier: frameworkTierOf(object),
     preemptions: preemptions.slice(0, MAX_FIRST_RECORDS),
     ...(preemptions.length > MAX_FIRST_RECORDS && {
       morePreemptions: preemptions.slice(MAX_FIRST_RECORDS),
     }),
     ...roomRecordsOf(others),
-    ...(gathered && { gathering: gathered }),
+    ...(accumulated && { gathering: accumulated }),
     ...(lastTasks && { lastTasks }),
     ...(finishesTasks && { finishesTasks }),
     backOffs: backOffs

@@ -36,8 +36,8 @@ export function gatherMissedVacancies(sources: Sources, awayFromMs: number): rea
   const withHolds = new Set(sources.holds.map(({ jobKey }) => jobKey));
   for (const key of withHolds)
     if (sources.successors.vacanciesOf(key).length > 0) withHolds.delete(key);
-  // Skip the PodSets in `withHolds`. They are preempting or gathering, so their status already says
-  // where their Pods will run.
+  // Skip the PodSets in `withHolds`. They are preempting or accumulating, so their status already
+  // says where their Pods will run.
   const needy = pods
     .byIndex('unboundGuest', 'gated')
     .filter((pod) => isOfService(pod) && !withHolds.has(podSetOf(pod)));

@@ -52,12 +52,12 @@ test.each<Row>([
   },
   {
     name: 'takes no Pod slot while gathered capacity is too small',
-    request: { purpose: PURPOSES.gathered, needs: { cpus: 4_000 } },
+    request: { purpose: PURPOSES.accumulated, needs: { cpus: 4_000 } },
     expected: ['waiting', 3_000, 0],
   },
   {
     name: 'takes a Pod slot once gathered capacity is usable',
-    request: { purpose: PURPOSES.gathered },
+    request: { purpose: PURPOSES.accumulated },
     expected: ['usable', 3_000, 1],
   },
   {

@@ -40,10 +40,10 @@ import { timeOf } from '../../tasks/podTimes.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { unendedTaskOf } from '../records/preemptionRecords.ts';
 import type { Workloads } from '../workload.ts';
+import { AccumulatedHolds } from './accumulatedHolds.ts';
 import { AssumedHolds } from './assumedHolds.ts';
 import { ComingRoomHolds } from './comingRoomHolds.ts';
 import { gatherEndedHolds } from './endedHolds.ts';
-import { GatheredHolds } from './gatheredHolds.ts';
 import { gatherMissedVacancies } from './gatherMissedVacancies.ts';
 import { type Decided, HoldBook, type HoldRequest, type HoldSource } from './holdBook.ts';
 import { HoldTable, QUOTAS } from './holdTable.ts';
@@ -89,7 +89,7 @@ interface Lists {
 export class Holds {
   readonly comingRoom: ComingRoomHolds;
   readonly successors: SuccessorHolds;
-  readonly gathered: GatheredHolds;
+  readonly accumulated: AccumulatedHolds;
   readonly assumed: AssumedHolds;
   /**
    * Everything that requests holds, in order of precedence. If two sources request the same room,
@@ -110,14 +110,14 @@ export class Holds {
 
   /**
    * `laterSources` request holds for particular kinds of jobs, such as jobs with local volumes.
-   * They rank below the scheduler's own sources, but above gathered room.
+   * They rank below the scheduler's own sources, but above accumulated room.
    */
   constructor(options: HoldsOptions, laterSources: readonly HoldSource[] = []) {
     this.#options = options;
     this.#table = new HoldTable(options.clock);
     this.comingRoom = new ComingRoomHolds(options.clock);
     this.successors = new SuccessorHolds(options);
-    this.gathered = new GatheredHolds(options);
+    this.accumulated = new AccumulatedHolds(options);
     this.assumed = new AssumedHolds({
       ...options,
       onEnd: (doubted) => {
@@ -131,7 +131,7 @@ export class Holds {
       this.comingRoom,
       this.successors,
       ...laterSources,
-      this.gathered,
+      this.accumulated,
       this.assumed,
     ];
   }
@@ -194,14 +194,14 @@ export class Holds {
   }
 
   /**
-   * Returns all hold requests, including those whose holds are `idle`. Requests for gathered room
-   * are not included; `GatheredHolds.gatherers` returns them.
+   * Returns all hold requests, including those whose holds are `idle`. Requests for accumulated
+   * room are not included; `AccumulatedHolds.accumulations` returns them.
    */
   requests(): readonly HoldRequest[] {
     return this.#read().requests;
   }
 
-  /** Like `requests`, but includes the requests for gathered room. */
+  /** Like `requests`, but includes the requests for accumulated room. */
   allRequests(): readonly HoldRequest[] {
     return this.#read().allRequests;
   }
@@ -265,7 +265,7 @@ export class Holds {
     // A framework's task leaves its pending tasks in the same step as it is launched.
     const isAwaited = ({ jobKey, instance }: HoldRequest) =>
       table.poll(() => [workloads.get(jobKey)?.needs(instance)])[0] === true;
-    const starting = lazy(() => this.gathered.startingKeys());
+    const starting = lazy(() => this.accumulated.startingKeys());
     const book = new HoldBook(table, {
       version: this.#version,
       isStarting: (key) => starting().has(key),

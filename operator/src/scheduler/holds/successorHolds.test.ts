@@ -28,7 +28,7 @@ function afterLostZone() {
     world: all.world,
     clock,
     launcher: { follow: () => undefined },
-    workloads: { get, preempting: () => [], gathering: () => [] },
+    workloads: { get, preempting: () => [], accumulating: () => [] },
     allocation: () => ({
       watchAgents: () => undefined,
       launches: () => [],

@@ -54,7 +54,7 @@ export interface Figures extends AgentCount {
 }
 
 /** The ways in which a pass makes room. */
-type Remedy = 'preemption' | 'gathering';
+type Remedy = 'preemption' | 'accumulation';
 
 /** The results of the searches and counts for one shape. */
 interface Findings {

@@ -5,12 +5,12 @@ import { type PlannedRoom, roomOfSuccessor } from '../holds/assumedHolds.ts';
 import { guardOf } from '../holds/guardOf.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import { destinationOf } from '../holds/moveHolds.ts';
-import { encodePlaces, placesOf, recordPlaces } from '../records/gatheringRecords.ts';
+import { encodePlaces, placesOf, recordPlaces } from '../records/accumulationRecords.ts';
 import { isOpen, MAX_OPEN, withRecords } from '../records/preemptionRecords.ts';
 import { taskShareOf } from '../shares/taskShare.ts';
-import type { Gathering, Workload } from '../workload.ts';
+import type { StoredAccumulation, Workload } from '../workload.ts';
+import { PROGRESS_MS } from './accumulation/decideReview.ts';
 import { askServer } from './askServer.ts';
-import { PROGRESS_MS } from './gathering/decideReview.ts';
 import { newRecord } from './newRecord.ts';
 import type { Pass } from './pass.ts';
 import type { Committed, Plan, PlannedTask } from './plan.ts';
@@ -80,14 +80,17 @@ async function commit(tools: PlanTools, plan: Plan, isValid: Promise<boolean>): 
  */
 async function dropTakenPlaces(tools: PlanTools, { planned, state }: Plan, jobKey: string) {
   const agents = new Set(planned.map(({ plan }) => plan.agent.id));
-  for (const [key, taken] of Map.groupBy(state.gathered.takenOn(agents), (hold) => hold.jobKey)) {
+  for (const [key, taken] of Map.groupBy(
+    state.accumulated.takenOn(agents),
+    (hold) => hold.jobKey,
+  )) {
     const workload = tools.workloads.get(key);
     const former = workload?.records.gathering;
     if (key === jobKey || workload === undefined || former === undefined) continue;
     const instances = new Set(taken.map(({ instance }) => instance));
     const places = encodePlaces(placesOf(former).filter((place) => !instances.has(place.instance)));
     const gathering = places.length > 0 ? { ...former, places } : undefined;
-    await tools.holds.gathered.save(workload, { gathering });
+    await tools.holds.accumulated.save(workload, { gathering });
   }
 }
 
@@ -112,7 +115,7 @@ const needsRecord = ({ plan, old }: PlannedTask): boolean =>
   plan.victims.length > 0 || old !== undefined;
 
 /** The agent of each member is stored, so that a new leader can start the rest of a half-started gang. */
-const startingGang = (planned: readonly PlannedTask[], nowMs: number): Gathering => ({
+const startingGang = (planned: readonly PlannedTask[], nowMs: number): StoredAccumulation => ({
   phase: 'Starting',
   ...recordPlaces(
     planned.map(({ task }) => task),
@@ -162,7 +165,12 @@ function requestFor({ world }: PlanTools, entry: PlannedTask): HoldRequest {
 }
 
 /** Stores the plans on the workload in one write. */
-async function record(tools: PlanTools, workload: Workload, plan: Plan, gathering?: Gathering) {
+async function record(
+  tools: PlanTools,
+  workload: Workload,
+  plan: Plan,
+  gathering?: StoredAccumulation,
+) {
   const [{ planned }, { forecast }] = [plan, plan.state];
   const role = planned[0]?.task.group.role ?? workload.role;
   const held = tools.index.kinds().map(({ rank, resources }) => ({ role: rank.role, resources }));
@@ -173,7 +181,7 @@ async function record(tools: PlanTools, workload: Workload, plan: Plan, gatherin
     ...entry.move,
     shareBefore,
   }));
-  await tools.holds.gathered.save(workload, {
+  await tools.holds.accumulated.save(workload, {
     ...(records.length > 0 && { preemptions: withRecords(workload.records.preemptions, records) }),
     ...(gathering && { gathering }),
   });

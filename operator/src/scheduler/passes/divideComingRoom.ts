@@ -23,9 +23,9 @@ const MAX_VISITS = 50_000;
  * Returns the waiting production groups that compete for the room of terminating tasks. The list is
  * empty unless at least two roles compete.
  *
- * Gangs do not compete. Nor does a workload that has a partial hold or gathers room (`hasOwnRoom`).
- * In both cases the whole role is left out. Otherwise the role's other groups would overtake that
- * gang or workload.
+ * Gangs do not compete. Nor does a workload that has a partial hold or accumulates room
+ * (`hasOwnRoom`). In both cases the whole role is left out. Otherwise the role's other groups would
+ * overtake that gang or workload.
  */
 export function productionRivals(
   contenders: readonly Contender[],
@@ -82,7 +82,7 @@ function divideIn(
   waiting: readonly PendingTask[][],
   { pool, leaving, shares, users, maxVisits }: ComingRoom,
 ): readonly PlannedTask[] {
-  const { forecast, gathered } = state;
+  const { forecast, accumulated } = state;
   const inPool = () =>
     [...forecast.agents.values()]
       .filter((agent) => poolOf(agent).name === pool)
@@ -103,7 +103,7 @@ function divideIn(
     users.compare(left.group, right.group) ||
     byUrgency(left, right);
   const planned: PlannedTask[] = [];
-  gathered.beside(gathered.gatherers, () => {
+  accumulated.beside(accumulated.accumulations, () => {
     while (queues.size > 0 && forecast.visits < maxVisits) {
       const queue = [...queues].reduce((first, other) =>
         inOrder(nextOf(other), nextOf(first)) < 0 ? other : first,

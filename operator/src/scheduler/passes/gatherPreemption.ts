@@ -51,7 +51,7 @@ export type GatheredState = PreemptionState & EnteredHolds;
 export function gatherPreemption(
   sources: Omit<PreemptionSources, 'holds'> & {
     readonly holds: Pick<Holds, 'requests'> & {
-      readonly gathered: Pick<Holds['gathered'], 'gatherers'>;
+      readonly accumulated: Pick<Holds['accumulated'], 'accumulations'>;
     };
     /** Set for a Pod that no role pays for. */
     readonly ignoresQuota?: true;
@@ -102,7 +102,11 @@ export function gatherPreemption(
   const gated = () => world.pods.byIndex('unboundGuest', 'gated');
   const budgets = new Budgets(world.budgets.list(), refusals.answers, gated);
   for (const task of ending) expectEnd({ forecast, order, budgets }, task);
-  const entered = enterHolds(forecast, requests, { world, workloads, gathered: holds.gathered });
+  const entered = enterHolds(forecast, requests, {
+    world,
+    workloads,
+    accumulated: holds.accumulated,
+  });
   return { forecast, order, budgets, ...entered };
 }
 

@@ -14,8 +14,8 @@ import { hasVictims } from '../../placement/preemption/hasVictims.ts';
 import { shownKeyOf } from '../../tasks/shownFramework.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
+import { splitAccumulations } from './accumulation/splitAccumulations.ts';
 import { byGroup, inPlanOrder } from './gangs.ts';
-import { splitGatherers } from './gathering/splitGatherers.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 import { openOwnRoom } from './ownRoom.ts';
 import { MAX_GROUP_VISITS, wantedOf, withoutPlace } from './planRoom.ts';
@@ -104,10 +104,10 @@ function plansFor(
 ): readonly PreemptionPlan[] {
   const { group } = waiting[0] as PendingTask;
   if (!hasVictims(state, group).now) return [];
-  const tasks = withoutPlace(waiting, state.gathered.of(group.jobKey));
+  const tasks = withoutPlace(waiting, state.accumulated.of(group.jobKey));
   openOwnRoom(state, tasks);
   const first = wantedOf(tools, state, group, tasks);
-  return state.gathered.beside(splitGatherers(tools, state, group).kept, () => {
+  return state.accumulated.beside(splitAccumulations(tools, state, group).kept, () => {
     const singly = (some: readonly PendingTask[], scope = {}) =>
       byGroup(some).flatMap((alike) => {
         const wanted = { ...scope, tasks: alike.length, maxVisits: MAX_GROUP_VISITS };

@@ -6,8 +6,8 @@ import type { Wanted } from '../../placement/preemption/draftRoom.ts';
 import { hasVictims } from '../../placement/preemption/hasVictims.ts';
 import { expectEnd } from '../../placement/preemption/state.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { splitAccumulations } from './accumulation/splitAccumulations.ts';
 import { membersOf } from './gangs.ts';
-import { splitGatherers } from './gathering/splitGatherers.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 import { MAX_GROUP_VISITS } from './planRoom.ts';
 import type { PlanTools } from './planTools.ts';
@@ -40,9 +40,9 @@ export function hasRoomFor(
 
 function findsFreeRoom(tools: PlanTools, state: GatheredState, group: TaskGroup, wanted: Wanted) {
   releaseOwnParts(state, group, wanted.tasks);
-  const { kept } = splitGatherers(tools, state, group);
+  const { kept } = splitAccumulations(tools, state, group);
   const search = () => decidePreemption(state, group, { ...wanted, stopsNothing: true });
-  return state.gathered.beside(kept, search).plans.length > 0;
+  return state.accumulated.beside(kept, search).plans.length > 0;
 }
 
 function expectEnds(state: GatheredState, stopped: readonly TaskView[]): void {
@@ -89,11 +89,11 @@ export function proposeRoom(
       const agent = forecast.agents.get(start.agent);
       if (agent !== undefined) forecast.place(start.group, agent);
     }
-    const { usable, kept } = splitGatherers(tools, state, group);
+    const { usable, kept } = splitAccumulations(tools, state, group);
     const isWorthIt =
       hasVictims(state, group).now || forecast.hasOffers || usable.length > 0 || displaces;
     const wanted = { tasks: isWorthIt ? tasks : 0, maxVisits: MAX_GROUP_VISITS };
-    return state.gathered.beside(kept, () => decidePreemption(state, group, wanted));
+    return state.accumulated.beside(kept, () => decidePreemption(state, group, wanted));
   });
   return yielding ? { ...found, takesHeldRoom: true } : found;
 }

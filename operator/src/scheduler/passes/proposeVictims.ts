@@ -18,8 +18,8 @@ import type { HoldRequest } from '../holds/holdBook.ts';
 import { decidePause } from '../records/decidePause.ts';
 import { isOpen } from '../records/preemptionRecords.ts';
 import { successorIn, type Workload } from '../workload.ts';
+import { splitAccumulations } from './accumulation/splitAccumulations.ts';
 import { commitPlan } from './commitPlan.ts';
-import { splitGatherers } from './gathering/splitGatherers.ts';
 import type { GatheredState } from './gatherPreemption.ts';
 import type { Pass } from './pass.ts';
 import type { PlannedTask } from './plan.ts';
@@ -116,7 +116,7 @@ function planSuccessors(
   const { forecast } = state;
   const mayHoldComing = group.tier === 'production' && forecast.hasLeaving;
   for (const task of inForecast(state, question.dropped ?? [])) expectEnd(state, task);
-  const { usable, kept } = splitGatherers(tools, state, group);
+  const { usable, kept } = splitAccumulations(tools, state, group);
   const needsVictims = usable.length === 0 && !mayHoldComing && !question.displaces;
   const times = { sinceMs, nowMs: tools.clock.nowMs() };
   const plans = new Map<TaskView, PreemptionPlan>();
@@ -137,7 +137,7 @@ function planSuccessors(
     // Call `hasVictims` after `expectVacancy`. The role's share decides what the role may reclaim,
     // and that share must not include the old task.
     if (needsVictims && !hasVictims(state, successor, terms).now) break;
-    const decision = state.gathered.beside(kept, () =>
+    const decision = state.accumulated.beside(kept, () =>
       decidePreemption(state, successor, { ...terms, ...only, tasks: 1 }),
     );
     const [plan] = decision.plans;
@@ -150,7 +150,7 @@ function planSuccessors(
     limits.maxVictims -= plan.victims.length;
     if (plan.rule === 'ReclaimFairShare') fairShareVictims -= plan.victims.length;
   }
-  return { plans, whyNotMore: state.gathered.beside(kept, () => whyNotMore(state, failures)) };
+  return { plans, whyNotMore: state.accumulated.beside(kept, () => whyNotMore(state, failures)) };
 }
 
 /**

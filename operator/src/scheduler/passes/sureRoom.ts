@@ -45,9 +45,9 @@ export function withSureRoom(
   const turnOf = (hold: HoldRequest): number =>
     hold.jobKey === jobKey ? 1 : hold.purpose.yieldsTo === 'nothing' ? 0 : 2;
   const requests = () => sure.toSorted((left, right) => turnOf(left) - turnOf(right));
-  const state = gatherPreemption({ ...tools, holds: { gathered: holds.gathered, requests } });
+  const state = gatherPreemption({ ...tools, holds: { accumulated: holds.accumulated, requests } });
   // A gang evicts only while all its members have room, also those that need no victims.
-  const { record: gang, places = [] } = state.gathered.of(jobKey) ?? {};
+  const { record: gang, places = [] } = state.accumulated.of(jobKey) ?? {};
   const isShort =
     gang?.phase === 'Starting'
       ? places.some((place) => place.state === 'short')

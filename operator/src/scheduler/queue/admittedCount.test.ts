@@ -11,7 +11,7 @@ test('a bug is logged although no pass waits for its check any more', async () =
   const check = new AdmissionCheck({
     clock,
     kube: { create: () => Promise.resolve(pod), list: () => quotas.promise },
-    workloads: { preempting: () => [], gathering: () => [] },
+    workloads: { preempting: () => [], accumulating: () => [] },
     log: { error: (_message: string, fields: unknown) => logged.push(fields) },
   } as unknown as AdmissionOptions);
   const pending = [{ task: { podName: 'web-0' } }];

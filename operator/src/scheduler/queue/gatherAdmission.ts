@@ -6,7 +6,7 @@ import { withPriorityClass } from '../../offers/placedPod.ts';
 import { dryRunPod } from '../../tasks/dryRunPod.ts';
 import type { LaunchFailure } from '../../tasks/launchFailure.ts';
 import { releaseRefusal } from '../../tasks/releaseGuest.ts';
-import { placesOf } from '../records/gatheringRecords.ts';
+import { placesOf } from '../records/accumulationRecords.ts';
 import { isOpen } from '../records/preemptionRecords.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
 import {
@@ -121,7 +121,7 @@ function promisedToOthers(sources: AdmissionSources, { key, object }: Workload):
   const own = decided.findIndex(({ jobKey }) => jobKey === key);
   const earlier = Map.groupBy(decided.slice(0, Math.max(own, 0)), ({ jobKey }) => jobKey);
   const planning = [...earlier.keys()].flatMap((other) => workloads.get(other) ?? []);
-  const all = [...workloads.preempting(), ...workloads.gathering(), ...planning];
+  const all = [...workloads.preempting(), ...workloads.accumulating(), ...planning];
   return [...new Map(all.map((other) => [other.key, other])).values()].flatMap((other) => {
     if (other.key === key || other.object.metadata.namespace !== object.metadata.namespace)
       return [];

@@ -55,7 +55,7 @@ export function gatherBacklogKey(
   const { needs, countsPods } = needsOf(group);
   if (countsPods || demands.some((other) => other.task.group !== group)) return undefined;
   if (isAvoided(group, new CachedCluster(sources.world, () => []))) return undefined;
-  // The run time decides whether a task may use gathered room.
+  // The run time decides whether a task may use accumulated room.
   const nowMs = sources.clock.nowMs();
   const user = users.accountsOf(group)?.[1];
   return `${goneByMs(sources.workloads.get(group.jobKey), nowMs) - nowMs} ${user} ${traits} ${needs}`;

@@ -4,20 +4,20 @@ import { liveTaskOf } from '../../capacity/ledger.ts';
 import { compareRanks, rankOfWaiting } from '../../sharing/rank.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
 
-/** How long an instance waits before room is gathered for it. */
-export const GATHER_AFTER_MS = 30_000;
-/** A changeover ends after this time, even if the gatherer has not started. */
+/** How long an instance waits before room is accumulated for it. */
+export const ACCUMULATE_AFTER_MS = 30_000;
+/** A changeover ends after this time, even if the accumulating workload has not started. */
 const MAX_CHANGEOVER_MS = 10_000;
 /** The members of a gang usually end within this time of each other. */
 const GANG_END_MS = 3_000;
 
-/** A workload that gathers room, and the workloads that wait for the same pool. */
+/** A workload that accumulates room, and the workloads that wait for the same pool. */
 export interface Lineup {
-  /** The `Workload.key` of the gatherer. */
-  readonly gatherer: string;
+  /** The `Workload.key` of the accumulating workload. */
+  readonly accumulating: string;
   /** The first task of each other workload, in the order of their turns. */
   readonly waiting: readonly PendingTask[];
-  /** The uids of the gangs that run on the gatherer's agents. */
+  /** The uids of the gangs that run on the accumulating workload's agents. */
   readonly gangs: ReadonlySet<string | undefined>;
   /** The result of `UserShares.compare`, which goes before the age of two jobs. */
   readonly byUser: (left: TaskGroup, right: TaskGroup) => number;
@@ -26,7 +26,7 @@ export interface Lineup {
 
 interface Entry extends Lineup {
   waiting: readonly PendingTask[];
-  /** The end of the changeover. It is set once the gatherer has its room. */
+  /** The end of the changeover. It is set once the accumulating workload has its room. */
   untilMs?: number;
   hasStarted?: boolean;
   /** For each of `gangs` that has begun to end, when the rest of it should have ended. */
@@ -41,9 +41,10 @@ interface Options extends Pick<SchedulerTools, 'world' | 'clock' | 'workloads'> 
 }
 
 /**
- * Keeps younger jobs from overtaking the next in line. That workload can gather room only in a pass
- * after the gatherer ahead of it has started, and free room would be gone by then. So younger jobs
- * wait during the *changeover*: from when the gatherer has its room until that pass.
+ * Keeps younger jobs from overtaking the next in line. That workload can accumulate room only in a
+ * pass after the accumulating workload ahead of it has started, and free room would be gone by
+ * then. So younger jobs wait during the *changeover*: from when the accumulating workload has its
+ * room until that pass.
  *
  * Source: EASY backfilling, which reserves room for the new head of the queue before it backfills.
  */
@@ -63,18 +64,18 @@ export class NextInLine {
   /** Replaces the lineups. A changeover goes on, and one that has timed out is not repeated. */
   set(lineups: readonly Lineup[]): void {
     for (const [key, entry] of this.#entries) {
-      const isListed = lineups.some(({ gatherer }) => gatherer === key);
+      const isListed = lineups.some(({ accumulating }) => accumulating === key);
       if (!isListed && !this.#isChanging(entry)) this.end(key);
     }
     for (const lineup of lineups)
-      this.#entries.set(lineup.gatherer, {
+      this.#entries.set(lineup.accumulating, {
         gangEndsMs: new Map(),
-        ...this.#entries.get(lineup.gatherer),
+        ...this.#entries.get(lineup.accumulating),
         ...lineup,
       });
   }
 
-  /** Begins the changeover of each gatherer whose holds are complete. */
+  /** Begins the changeover of each accumulating workload whose holds are complete. */
   noteHolds(read: () => readonly Hold[]): void {
     if (this.#entries.size === 0) return;
     this.#holds = Map.groupBy(read(), ({ jobKey }) => jobKey);
@@ -86,7 +87,7 @@ export class NextInLine {
   notePlaced({ jobKey }: TaskGroup): void {
     for (const entry of this.#entries.values()) {
       entry.waiting = entry.waiting.filter(({ group }) => group.jobKey !== jobKey);
-      if (entry.gatherer !== jobKey) continue;
+      if (entry.accumulating !== jobKey) continue;
       entry.hasStarted = true;
       this.#begin(entry);
     }
@@ -101,18 +102,20 @@ export class NextInLine {
   /** Returns the lineups whose next workload can search now. Call `end` after its search. */
   due(): readonly Lineup[] {
     return [...this.#entries.values()].filter(
-      ({ hasStarted, gatherer, waiting: [next] }) =>
+      ({ hasStarted, accumulating, waiting: [next] }) =>
         hasStarted &&
-        [gatherer, next?.group.jobKey].every((key) => this.#phaseOf(key) !== 'Starting'),
+        [accumulating, next?.group.jobKey].every((key) => this.#phaseOf(key) !== 'Starting'),
     );
   }
 
-  end(gatherer: string): void {
-    if (this.#entries.get(gatherer)?.untilMs !== undefined) this.#options.onChangeoverEnd();
-    this.#entries.delete(gatherer);
+  end(accumulating: string): void {
+    if (this.#entries.get(accumulating)?.untilMs !== undefined) this.#options.onChangeoverEnd();
+    this.#entries.delete(accumulating);
   }
 
-  /** A gang may free other agents a moment before it frees the agents of the gatherer. */
+  /**
+   * A gang may free other agents a moment before it frees the agents of the accumulating workload.
+   */
   #noteEnd(jobUid: string | undefined): void {
     for (const { gangs, gangEndsMs } of this.#entries.values())
       if (gangs.has(jobUid) && !gangEndsMs.has(jobUid))
@@ -133,19 +136,19 @@ export class NextInLine {
 
   #isBehindNext(
     group: TaskGroup,
-    { gatherer, waiting: [next], mayUsePool, byUser }: Entry,
+    { accumulating, waiting: [next], mayUsePool, byUser }: Entry,
   ): boolean {
     const { clock, workloads, isRunning, lackedBy } = this.#options;
     const own = workloads.get(group.jobKey);
     if (next === undefined || own === undefined || group.tier === 'revocable') return false;
     const nextKey = next.group.jobKey;
-    if ([gatherer, nextKey].includes(own.key) || this.#holds.has(own.key)) return false;
+    if ([accumulating, nextKey].includes(own.key) || this.#holds.has(own.key)) return false;
     const youngerByMs =
       (own.createdAtMs ?? 0) - (workloads.get(nextKey)?.createdAtMs ?? next.sinceMs);
     const mustStayUp = own.deadlineMs === undefined || own.gang !== undefined;
     const rankOf = (each: TaskGroup) => rankOfWaiting(each, lackedBy(each));
     return (
-      clock.nowMs() - next.sinceMs >= GATHER_AFTER_MS &&
+      clock.nowMs() - next.sinceMs >= ACCUMULATE_AFTER_MS &&
       this.#phaseOf(nextKey) !== 'Gathering' &&
       (byUser(group, next.group) || youngerByMs) >= 0 &&
       !(mustStayUp && isRunning(own.uid)) &&

@@ -37,7 +37,7 @@ export interface RetryWait {
   readonly untilMs: number;
   /**
    * A retry is `backingOff` until it is due. It has `passedRoom` once it could have started on an
-   * avoided agent. Only while it has `noRoom` may it preempt, reclaim or gather.
+   * avoided agent. Only while it has `noRoom` may it preempt, reclaim or accumulate.
    */
   readonly state: 'backingOff' | 'noRoom' | 'passedRoom';
 }

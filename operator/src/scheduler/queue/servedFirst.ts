@@ -135,7 +135,9 @@ export class ServedFirst {
     return live.length + this.#countStarting(serviceOf(group)) + 1 === size;
   }
 
-  /** Returns another rollout of the role whose extra Pod is young, is starting, or gathers room. */
+  /**
+   * Returns another rollout of the role whose extra Pod is young, is starting, or accumulates room.
+   */
   #rolloutAhead(group: TaskGroup): Workload | undefined {
     const { world, workloads, rollingOut, nowMs } = this.#sources;
     const youngFromMs = nowMs - this.#minRunMsIn(group.role);

@@ -103,7 +103,7 @@ const newScheduler = (more: Partial<WorkloadSchedulerOptions> = {}): WorkloadSch
       get: (key) => workloads.get(key),
       version: 0,
       preempting: () => [],
-      gathering: () => [],
+      accumulating: () => [],
       keepingRoom: () => [],
     },
     clock,

@@ -41,7 +41,7 @@ const arriving = (...keys: string[]) => ({
 // biome-ignore format: a table
 test.each<Partial<StandInFacts> & { when: string; plan: string }>([
   { when: 'a rival could take held capacity', plan: 'create a#1' },
-  { when: 'only some holds are firm', requests: [hold('a', 1, { purpose: PURPOSES.successor }), hold('b', 2, { purpose: PURPOSES.assumed }), hold('c', 3, { purpose: PURPOSES.gathered })], plan: 'create a#1' },
+  { when: 'only some holds are firm', requests: [hold('a', 1, { purpose: PURPOSES.successor }), hold('b', 2, { purpose: PURPOSES.assumed }), hold('c', 3, { purpose: PURPOSES.accumulated })], plan: 'create a#1' },
   { when: 'a hold is empty', requests: [hold('a', 1, { resources: {} }), hold('b', 2, { resources: {}, needs: { cpus: 1 } })], plan: 'create b#2' },
   { when: 'no rival could run there', rivals: [guestPod('r', 'released', { cpus: 3 }), guestPod('s', 'released', { spec: { nodeSelector: { a: 'b' } } })], plan: '' },
   { when: 'the node is gone', nodeOf: () => undefined, existing: [nominated(A)], plan: 'delete a#1' },

@@ -55,7 +55,7 @@ const nameOf = (request: HoldRequest): string =>
 
 /**
  * True if the hold is *firm*: it gives up its room only to meet a role's guarantee, or never. Only
- * firm holds get a stand-in. The other holds gather room, keep room next to a volume, or are
+ * firm holds get a stand-in. The other holds accumulate room, keep room next to a volume, or are
  * only assumed. No task was stopped for them, and some may last for hours.
  */
 const isFirm = (hold: HoldRequest): boolean =>

@@ -45,14 +45,14 @@
 
 - name: neverOvertaken
   bug: a large task never gathers room, however often small tasks overtake it
-  file: placement/gathering/rules.ts
+  file: placement/accumulation/rules.ts
   text: '!hasStarted || rank.tier === ''revocable'''
   replacement: '!hasStarted || rank.tier !== ''revocable'''
   scenario: sharing
 
 - name: longTasksBackfill
   bug: a task that ends after the promised start may use gathered room
-  file: placement/gathering/rules.ts
+  file: placement/accumulation/rules.ts
   text: goneByMs() <= startsByMs
   replacement: goneByMs() >= startsByMs
   scenario: sharing
@@ -227,7 +227,7 @@
 
 - name: roomIsGatheredInVain
   bug: wide work keeps a part of its room empty, while fair shares take the rest each time
-  file: placement/gathering/rules.ts
+  file: placement/accumulation/rules.ts
   text: '!yieldsToBurst(rivalry) &&'
   replacement: ''
   scenario: swarm

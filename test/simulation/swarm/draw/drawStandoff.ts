@@ -115,7 +115,10 @@ function shortTasksBesideBorrower(author: Author): Action[] {
   ];
 }
 
-/** A task needs a whole node, and gathers room for more than half an hour behind tasks that end late. */
+/**
+ * A task needs a whole node, and accumulates room for more than half an hour behind tasks that end
+ * late.
+ */
 function largeBehindLongTasks(author: Author): Action[] {
   const small = { cpus: 1, isAdhoc: true, spec: author.chance(0.5) ? { maxRunSeconds: 7200 } : {} };
   return [

@@ -57,7 +57,7 @@ export function drawWideWork(author: Author, sizes: Sizes = {}): Action[] {
     wait(4),
     drawWide(author, role, units, sizes.wide),
     ...author.some([0, 0, 1], () => [drawWide(author, author.pick([role, role, ...tree]), units)]),
-    // The contest meets a burst that gathers, runs or is over.
+    // The contest meets a burst that accumulates, runs or is over.
     author.has('haste', 0.6) ? wait(author.pick([40, 70])) : REST,
   ];
 }

@@ -18,6 +18,7 @@ import {
 import { isKeptFromTier } from '../../sharing/standings.ts';
 import { appOf, GangController } from '../../training/story/gangController.ts';
 import { RACK } from '../../training/story/gangPlan.ts';
+import { withHoldsOfOthers } from '../../untidy/accumulated.ts';
 import { freeOn } from '../../untidy/books.ts';
 import {
   type Agent,
@@ -36,7 +37,6 @@ import {
   reportsBudget,
   reportsKeptVictim,
 } from '../../untidy/essential.ts';
-import { withHoldsOfOthers } from '../../untidy/gathered.ts';
 import { fits, meetsRefusedLimit, outranks, withTask } from '../../untidy/reference.ts';
 import { chargedScene } from './chargedScene.ts';
 import { hasPlainShares } from './plainShares.ts';
@@ -53,7 +53,7 @@ export interface Demand {
   readonly gang?: { readonly label: string; readonly nodes: readonly string[] };
   /** The nodes that a retry may not use yet. */
   readonly avoided?: readonly string[];
-  /** Set for a retry that has passed over free room. Its rank gives it no gathered room. */
+  /** Set for a retry that has passed over free room. Its rank gives it no accumulated room. */
   readonly takesOnlyFreeRoom?: boolean;
 }
 
@@ -117,12 +117,15 @@ export function demandsOf(rest: Rest): readonly Demand[] {
 export const isFor = (workload: KubeObject, { name }: Demand): boolean =>
   recordedJobOf(workload)?.startsWith(name) === true;
 
-/** Adds the room and quota that are gathered for other work. A gang holds at most the size of its largest part. */
+/**
+ * Adds the room and quota that are accumulated for other work. A gang holds at most the size of its
+ * largest part.
+ */
 function withHolds(rest: Rest, scene: Scene, { name, job, takesOnlyFreeRoom }: Demand): Scene {
-  const gatherers = workloads(rest.facts).flatMap((workload) => {
+  const accumulatingJobs = workloads(rest.facts).flatMap((workload) => {
     const { gathering } = workload.status ?? {};
     if (gathering === undefined) return [];
-    // A service that lacks no instance may gather for an extra one.
+    // A service that lacks no instance may accumulate for an extra one.
     const owner = [...demandsOf(rest), ...scene.jobs.map((other) => demandOf(scene, other))].find(
       (other) => isFor(workload, other),
     );
@@ -136,7 +139,7 @@ function withHolds(rest: Rest, scene: Scene, { name, job, takesOnlyFreeRoom }: D
     );
     return { ...owner.job, amounts, status: { gathering: { ...gathering, places } } };
   });
-  return { ...scene, pods: withHoldsOfOthers({ ...scene, jobs: gatherers }, job).pods };
+  return { ...scene, pods: withHoldsOfOthers({ ...scene, jobs: accumulatingJobs }, job).pods };
 }
 
 /** Tries every assignment of the tasks to the agents, once. Equal tasks take the first agent that fits. */

@@ -31,12 +31,12 @@ import { type Rest, workloads } from './restScene.ts';
 import { levelsOf, useSince } from './siblings.ts';
 
 // Judges the bursts that statuses claim, and that no fair share of a role that was ahead ends one.
-// Source: operator/src/scheduler/passes/gathering/README.md.
+// Source: operator/src/scheduler/passes/accumulation/README.md.
 
 const HOUR_MS = 3_600_000;
 /** A status may show a decision that is this old. */
 const DECISION_MS = 3000;
-/** A branch gathers for bursts at most a quarter of the time. */
+/** A branch accumulates for bursts at most a quarter of the time. */
 const PAUSE_FACTOR = 3;
 
 const AHEAD = 'a role that has had more than its siblings gets a burst';
@@ -207,7 +207,7 @@ export class BurstWatch {
   readonly #started = new Map<string, Started>();
   /** The end of each role's latest running burst, on the wall clock. */
   readonly #endsMs = new Map<string, number>();
-  /** When each top-level role may gather for a burst again, at the latest. */
+  /** When each top-level role may accumulate for a burst again, at the latest. */
   readonly #pausedUntilMs = new Map<string | undefined, number>();
   /** The length of its latest pause, which begins again if a role that was not ahead ends the burst. */
   readonly #pausesMs = new Map<string | undefined, number>();

@@ -126,7 +126,7 @@ function afterMoves(rest: Rest, pod: LivePod): readonly Scene[] {
   const left = dropping(scene, (other) => other === pod);
   // A service that has several nodes keeps two.
   const others = new Set(activeTasks(left, job).map(({ node }) => node));
-  // Its priority gives a task that moves no gathered room.
+  // Its priority gives a task that moves no accumulated room.
   const copy = demandOf(scene, { ...job, priority: -Infinity });
   return scene.agents
     .filter(
@@ -196,16 +196,16 @@ const staysPinned = (rest: Rest, demand: Demand, room: string | undefined): bool
 
 /**
  * Returns the nodes for which guests of the job were released of late, and bound elsewhere: two that
- * were evicted or rejected there, or one on a node that has gathered room ever since.
+ * were evicted or rejected there, or one on a node that has accumulated room ever since.
  */
 export function missedNodes({ facts, scene }: Rest, { job }: Demand): readonly string[] {
   const guests = job.isGuest ? historyOf(facts, job) : [];
-  const tookGatheredRoom = ({ node, firstNode, placed }: PodRecord): boolean => {
+  const tookAccumulatedRoom = ({ node, firstNode, placed }: PodRecord): boolean => {
     const ageMs = facts.nowMs - (placed?.atMs ?? -Infinity);
-    const gathersSinceThen = ({ status: { gathering } }: Scene['jobs'][number]): boolean =>
+    const accumulatesSinceThen = ({ status: { gathering } }: Scene['jobs'][number]): boolean =>
       gathering?.places.some(({ agent }) => agent === node) === true &&
       Date.parse(gathering.since) <= scene.nowMs - ageMs;
-    return node !== firstNode && ageMs < 610_000 && scene.jobs.some(gathersSinceThen);
+    return node !== firstNode && ageMs < 610_000 && scene.jobs.some(accumulatesSinceThen);
   };
   const missed = guests.filter(
     ({ pod, node, firstNode, stopped, endedMs = -Infinity }) =>
@@ -218,7 +218,7 @@ export function missedNodes({ facts, scene }: Rest, { job }: Demand): readonly s
     .filter(
       (name) =>
         missed.filter(({ firstNode }) => firstNode === name).length > 1 ||
-        guests.some((guest) => guest.firstNode === name && tookGatheredRoom(guest)),
+        guests.some((guest) => guest.firstNode === name && tookAccumulatedRoom(guest)),
     );
 }
 

@@ -74,7 +74,8 @@ function hasStalled({ run, facts, scene }: Rest, { sinceMs, heldMs, nodes }: Spe
 
 /**
  * Whether an update of more important work has stopped the Pod, and the successor fits on a held node.
- * That room is then held for the successor until the Pod has ended, wherever it runs, and is not gathered.
+ * That room is then held for the successor until the Pod has ended, wherever it runs, and is not
+ * accumulated.
  * Source: design/reserved-capacity.md.
  */
 function awaitsSuccessor(rest: Rest, holder: Demand, pod: LivePod): boolean {

@@ -64,7 +64,9 @@ function mayHoldForRestart(
   return gang.placed.length > 0 || sum(gang.missing, (part) => part.cpus) <= cpus;
 }
 
-/** Room may stay held only for work that waits, and gathered only while a task runs that can end. */
+/**
+ * Room may stay held only for work that waits, and accumulated only while a task runs that can end.
+ */
 function judgeHolds(rest: Rest): readonly Verdict[] {
   const { facts, scene } = rest;
   const mayEnd =

@@ -1,7 +1,7 @@
 import { isSilent } from '../../frameworkJobs.ts';
 import { jobNameOf } from '../../guests/guestJobs.ts';
 import { burstOf, passesBursts } from '../../sharing/bursts.ts';
-import { GATHER_AFTER_MS } from '../../sharing/judgeHolds.ts';
+import { ACCUMULATE_AFTER_MS } from '../../sharing/judgeHolds.ts';
 import { dropping, leafOf } from '../../sharing/scene.ts';
 import { isWithin, sum } from '../../untidy/cluster.ts';
 import type { Run } from '../run.ts';
@@ -77,8 +77,8 @@ export function judgeWideWork(run: Run, isPaused: (role: string) => boolean): Sa
       if (burstOf(job)) mayLoseBurst.set(name, demandsOf(read()).some(passes));
       if (isPaused(job.role) && mayLoseBurst.get(name)) dueSinceMs.delete(name);
       if (!dueSinceMs.has(name) && !isPaused(job.role)) dueSinceMs.set(name, facts.nowMs);
-      // Gathering begins when a task overtakes the work, and that task then runs to its end.
-      const allowedMs = Math.max(GATHER_AFTER_MS, runMs) + runMs + SLACK_MS;
+      // Accumulation begins when a task overtakes the work, and that task then runs to its end.
+      const allowedMs = Math.max(ACCUMULATE_AFTER_MS, runMs) + runMs + SLACK_MS;
       if (facts.hasHad(allowedMs, dueSinceMs.get(name) ?? Infinity))
         pronounce(run, 'wide work', 'due', {
           subject: `${name} ("${job.status.pending?.summary}")`,

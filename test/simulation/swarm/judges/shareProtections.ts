@@ -111,8 +111,8 @@ const isAmong =
   (agent: Agent): boolean =>
     agents.some(({ name }) => name === agent.name);
 
-/** Gathered room is kept from entitled work only for work that has as good a right. */
-function gatheredRoom(rest: Rest, view: View, demand: Demand): Protection {
+/** Accumulated room is kept from entitled work only for work that has as good a right. */
+function accumulatedRoom(rest: Rest, view: View, demand: Demand): Protection {
   const { role } = demand.job;
   const isInPool = isAmong(view.scene.agents);
   const isKept = view.scene.jobs.some(
@@ -180,7 +180,7 @@ export function protectionsAgainst(
       forbids: (victims) => victims.some((pod) => standsForExtraPod(view, extra, pod)),
     },
     burstProtection(rest, demand.job),
-    gatheredRoom(rest, view, demand),
+    accumulatedRoom(rest, view, demand),
     {
       name: 'kube-scheduler passes over its only room',
       withholds: (after) =>

@@ -10,8 +10,8 @@ import { isLeaving } from '../../../tasks/taskView.ts';
 import type { Backlog } from '../../queue/backlogs.ts';
 import { oldTaskOf, openMoves } from '../../records/moveRecords.ts';
 import type { TaskMove } from '../../workload.ts';
+import { splitAccumulations } from '../accumulation/splitAccumulations.ts';
 import { type Contender, headsFirst } from '../decideSearchOrder.ts';
-import { splitGatherers } from '../gathering/splitGatherers.ts';
 import { type GatheredState, gatherPreemption } from '../gatherPreemption.ts';
 import type { Pass } from '../pass.ts';
 import { wantedOf, withoutPlace } from '../planRoom.ts';
@@ -211,7 +211,10 @@ export class MovePasses {
     if (why !== undefined) return this.#explain(group, last, why);
     const search = () => {
       const state = pass.state();
-      const waiting = withoutPlace(pass.latest(next)?.tasks ?? [], state.gathered.of(group.jobKey));
+      const waiting = withoutPlace(
+        pass.latest(next)?.tasks ?? [],
+        state.accumulated.of(group.jobKey),
+      );
       const { tasks: count, whole } = wantedOf(tools, state, group, waiting);
       const tasks = waiting.slice(0, Math.max(0, count));
       const movers = gatherMovers(tools, group, { claims, ...earlier });
@@ -237,7 +240,7 @@ export class MovePasses {
     group: TaskGroup,
     question: Omit<MoveQuestion, 'closed'>,
   ): MoveDecision {
-    const { gathered, forecast } = state;
+    const { accumulated, forecast } = state;
     // Reserved room needs no further quota. The search checks how much of it each agent has.
     const hasReservation = forecast
       .agentsFor(group)
@@ -245,9 +248,11 @@ export class MovePasses {
     const reserved = hasReservation ? group.resources : {};
     const isAtLimit = quotaVeto(forecast.quota, { ...group, reserved })?.limitOf !== undefined;
     if (isAtLimit || group.tier === 'revocable') return { plans: [] };
-    const others = gathered.gatherers.filter(({ workload }) => workload.key !== group.jobKey);
+    const others = accumulated.accumulations.filter(
+      ({ workload }) => workload.key !== group.jobKey,
+    );
     const closed = new Set(others.flatMap(({ open }) => open.map(({ hold }) => hold.agent)));
-    const { kept } = splitGatherers(this.#tools, state, group);
-    return gathered.beside(kept, () => decideMoves(state, { ...question, closed }));
+    const { kept } = splitAccumulations(this.#tools, state, group);
+    return accumulated.beside(kept, () => decideMoves(state, { ...question, closed }));
   }
 }

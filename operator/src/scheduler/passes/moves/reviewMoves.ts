@@ -204,13 +204,13 @@ export function maySafelyStop({ world, workloads, clock }: PlanTools, move: Task
 
 /** True if the waiting instances, the rest of their gang and the moved tasks can use their room. */
 function hasAllHolds(pass: Pass, waiter: Workload, records: readonly Preemption[]): boolean {
-  const { verdicts, gathered, forecast } = pass.state();
+  const { verdicts, accumulated, forecast } = pass.state();
   const own = verdicts.filter(({ target }) => (target.movesFor ?? target).jobKey === waiter.key);
   const held = new Set(own.flatMap(({ target }) => (target.movesFor ? [] : holdKey(target))));
   const members = held.size + forecast.stayingOf(waiter.uid).length;
   const isGangShort =
     waiter.gang !== undefined &&
-    (members < waiter.gang.minCount || Boolean(gathered.of(waiter.key)?.open.length));
+    (members < waiter.gang.minCount || Boolean(accumulated.of(waiter.key)?.open.length));
   return (
     !isGangShort &&
     own.every(({ whyBroken }) => whyBroken === undefined) &&

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { agentId } from '../../../../../common/model/ids.ts';
 import { isoTime } from '../../../../../common/model/timestamps.ts';
-import type { Gathering } from '../../workload.ts';
+import type { StoredAccumulation } from '../../workload.ts';
 import { decideReview, PROGRESS_MS, type ReviewFacts } from './decideReview.ts';
 
-const RECORD: Gathering = {
+const RECORD: StoredAccumulation = {
   phase: 'Gathering',
   places: [{ agent: 'A', instances: '0' }],
   resources: { cpus: '4' },
@@ -19,7 +19,10 @@ const FACTS: ReviewFacts = {
   held: { cpus: 1000 },
   startsByMs: Number.POSITIVE_INFINITY,
 };
-const kept = (changes: Partial<Gathering>) => ({ kind: 'keep', record: { ...RECORD, ...changes } });
+const kept = (changes: Partial<StoredAccumulation>) => ({
+  kind: 'keep',
+  record: { ...RECORD, ...changes },
+});
 const until = isoTime(2 * PROGRESS_MS);
 
 test.each<[string, Partial<ReviewFacts>, object]>([

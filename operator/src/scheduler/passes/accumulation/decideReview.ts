@@ -1,11 +1,11 @@
 import { fits, type Resources } from '../../../../../common/model/resources.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
 import { formatResources, parseResources } from '../../../../../common/schema/quantity.ts';
-import { encodePlaces, type Place } from '../../records/gatheringRecords.ts';
-import type { Gathering } from '../../workload.ts';
+import { encodePlaces, type Place } from '../../records/accumulationRecords.ts';
+import type { StoredAccumulation } from '../../workload.ts';
 
 /**
- * A workload moves to other agents if its gathered room has not grown for this long. It does not
+ * A workload moves to other agents if its accumulated room has not grown for this long. It does not
  * move if Mezzo knows by when its instances will start.
  */
 export const PROGRESS_MS = 1_800_000;
@@ -19,10 +19,10 @@ export interface ReviewFacts {
    */
   readonly places: readonly Place[];
   /**
-   * Gathering ends if `places` has fewer entries than this. The value exceeds 1 only for a gang.
+   * Accumulation ends if `places` has fewer entries than this. The value exceeds 1 only for a gang.
    */
   readonly minPlaces: number;
-  /** The resources that have been gathered so far. */
+  /** The resources that have been accumulated so far. */
   readonly held: Resources;
   /**
    * The time by which the waiting instances will have started, or infinity if unknown. For example,
@@ -34,11 +34,11 @@ export interface ReviewFacts {
 }
 
 export type Review =
-  | { readonly kind: 'keep'; readonly record: Gathering }
+  | { readonly kind: 'keep'; readonly record: StoredAccumulation }
   | { readonly kind: 'end' | 'move' | 'scattered' };
 
-/** Decides whether gathered room is kept, and brings its record up to date. */
-export function decideReview(record: Gathering, facts: ReviewFacts): Review {
+/** Decides whether accumulated room is kept, and brings its record up to date. */
+export function decideReview(record: StoredAccumulation, facts: ReviewFacts): Review {
   const { nowMs, places, held, startsByMs } = facts;
   if (places.length < Math.max(1, facts.minPlaces)) return { kind: 'end' };
   const { startsBy, ...rest } = record;

@@ -1,13 +1,13 @@
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
-import type { Burst } from '../../../../../common/schema/crd/gathering.ts';
+import type { Burst } from '../../../../../common/schema/crd/accumulation.ts';
 import { PHASE, roleAt } from '../../../sharing/decideBurst.ts';
-import type { Gathering, PreemptionRecords } from '../../workload.ts';
+import type { PreemptionRecords, StoredAccumulation } from '../../workload.ts';
 
 export interface StepFacts {
   readonly nowMs: number;
   /** True if a task of the burst runs. */
   readonly runs: boolean;
-  readonly gathering: Gathering | undefined;
+  readonly gathering: StoredAccumulation | undefined;
   /** When the running work reaches the run time that it declares, or 0 if no burst covers that. */
   readonly declaredEndMs: number;
   /** The role that was not ahead, and has taken the room. */
@@ -18,7 +18,7 @@ export interface StepFacts {
   readonly mayHoldRoom: () => boolean;
   /** Whether the role may have no further burst in the room of this one. */
   readonly hasCaughtUp: () => boolean;
-  readonly lengthMs: (gatheredMs: number) => number;
+  readonly lengthMs: (accumulatedMs: number) => number;
 }
 
 export interface BurstStep {
@@ -80,14 +80,14 @@ export function describeBurst({ phase, role, until, follows }: Burst): string {
     : `${has} if the role's present one leaves it the capacity before ${until}`;
 }
 
-/** Gathered room is idle. So a branch pauses three times as long as it has gathered. */
+/** Accumulated room is idle. So a branch pauses three times as long as it has accumulated. */
 const PAUSE_FACTOR = 3;
 
 /** What the bursts of a branch mean for its next one, even if their workloads are deleted. */
 export interface BurstHistory {
   /** Unset if a former leader saw it. */
   readonly last?: Burst;
-  /** False if the last burst ended while it gathered. */
+  /** False if the last burst ended while it accumulated. */
   readonly hasRun: boolean;
   readonly gatheredMs: number;
   readonly pausedUntilMs: number;
@@ -111,8 +111,8 @@ export const NO_HISTORY: BurstHistory = {
 /**
  * Enters a present burst, as if it ended now. Each pass does so, and the last one fixes the pause.
  *
- * Example: a gang gathers for 10 minutes, its usual length is 2 hours, and it declares 24. If it
- * ends within the 2 hours, the declaration costs nothing. If it runs for 5, it pauses 3.5 hours.
+ * Example: a gang accumulates for 10 minutes, its usual length is 2 hours, and it declares 24. If
+ * it ends within the 2 hours, the declaration costs nothing. If it runs for 5, it pauses 3.5 hours.
  */
 export function withBurst(history: BurstHistory, burst: Burst, facts: StepFacts): BurstHistory {
   const { nowMs, takenBy } = facts;

@@ -14,7 +14,7 @@ const sharing = (cpus: number): Promise<GuestWorld> =>
     },
   });
 
-const gathers = (world: GuestWorld, namespace: string): boolean =>
+const accumulates = (world: GuestWorld, namespace: string): boolean =>
   world.podSets(namespace).some(({ gathering }) => gathering);
 
 test('room is gathered for a reclaimed replica only while nobody would reclaim it again', async () => {
@@ -25,16 +25,16 @@ test('room is gathered for a reclaimed replica only while nobody would reclaim i
   await world.pass(40);
   const first = await world.launch(BatchJob, 'team-a/first', 1);
   await world.pass(20);
-  expect(gathers(world, 'team-a')).toBe(false);
+  expect(accumulates(world, 'team-a')).toBe(false);
   batch.scale(2);
-  await world.until(() => gathers(world, 'team-a'), 30);
+  await world.until(() => accumulates(world, 'team-a'), 30);
   first.remove();
   batch.scale(6);
   const second = world.run(BatchJob, 'team-a/second', 1);
   await world.until(() => second.running.length === 1, 60);
 });
 
-// Production is not evicted for an equal priority, so only gathered room can help here.
+// Production is not evicted for an equal priority, so only accumulated room can help here.
 const tier = 'production';
 
 test('a service takes room that its role gathers for a Job, but only for its essential Pod', async () => {
@@ -43,7 +43,7 @@ test('a service takes room that its role gathers for a Job, but only for its ess
   world.run(BatchJob, 'batch/large', 1, { tier, cpus: 6 });
   await world.pass(5);
   small.scale(2);
-  await world.until(() => gathers(world, 'batch'), 60);
+  await world.until(() => accumulates(world, 'batch'), 60);
   await world.pass(5);
   const api = world.run(Deployment, 'batch/api', 3, { tier });
   await world.until(() => api.gated.length < api.pods.length, 20);
@@ -80,7 +80,7 @@ describe('a production Job that gathers beside the room of an expected child', (
     const large = world.run(BatchJob, 'web/large', 1, { tier, cpus: 5 });
     await world.pass(5);
     const late = await world.launch(BatchJob, 'web/late', 1, { tier, cpus: 0.5 });
-    await world.until(() => gathers(world, 'web'), 60);
+    await world.until(() => accumulates(world, 'web'), 60);
     await world.pass(5);
     const endSmallJobs = () => [small, late].map((job) => job.remove());
     const createChild = () => world.run(BatchJob, 'batch/child', 1, { annotations: inGang });
@@ -91,7 +91,7 @@ describe('a production Job that gathers beside the room of an expected child', (
     const { world, large, endSmallJobs, createChild } = await start();
     const child = createChild();
     await world.until(() => child.running.length === 1, 10);
-    expect(gathers(world, 'web')).toBe(true);
+    expect(accumulates(world, 'web')).toBe(true);
     endSmallJobs();
     await world.until(() => large.running.length === 1, 20);
   });

@@ -1,32 +1,34 @@
 import { type TaskGroup } from '../../../../../common/model/job.ts';
 import { fits } from '../../../../../common/model/resources.ts';
+import { checkPlaces } from '../../../placement/accumulation/decidePlaces.ts';
 import { gangDomainOf } from '../../../placement/gangStarts.ts';
-import { checkPlaces } from '../../../placement/gathering/decidePlaces.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
 import { START_MARGIN_MS } from '../../goneByMs.ts';
-import { placesOf } from '../../records/gatheringRecords.ts';
+import { placesOf } from '../../records/accumulationRecords.ts';
 import { isOpen } from '../../records/preemptionRecords.ts';
 import { membersOf } from '../gangs.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
+import type { JudgedAccumulation, JudgedPlace } from './accumulatedPlaces.ts';
 import { decideReview, type Review } from './decideReview.ts';
-import type { JudgedGatherer, JudgedPlace } from './gatheredPlaces.ts';
 import { type Outlook, placesInput } from './runTimes.ts';
 
 /**
- * Decides whether a workload goes on gathering room. An instance keeps its hold if the instance
+ * Decides whether a workload goes on accumulating room. An instance keeps its hold if the instance
  * still waits and enough room will still come free on its agent.
  */
-export function reviewGatherer(
+export function reviewAccumulation(
   state: GatheredState,
-  gatherer: JudgedGatherer,
+  accumulation: JudgedAccumulation,
   outlook: Outlook,
 ): Review {
-  const { forecast, gathered } = state;
-  const { record, group, pool } = gatherer;
-  const lost = gatherer.open.some(({ isIdle }) => isIdle) ? lostPlaces(state, gatherer) : [];
+  const { forecast, accumulated } = state;
+  const { record, group, pool } = accumulation;
+  const lost = accumulation.open.some(({ isIdle }) => isIdle)
+    ? lostPlaces(state, accumulation)
+    : [];
   const isWaiting = ({ group: own, hold }: JudgedPlace): boolean =>
     own !== undefined && fits(own.resources, hold.resources) && !lost.includes(hold);
-  const open = new Set(gatherer.open.filter(({ isIdle }) => !isIdle));
+  const open = new Set(accumulation.open.filter(({ isIdle }) => !isIdle));
   // `awaiting` lists the instances that wait for running tasks to end. The list is empty for a gang
   // in phase Starting, because such a gang waits only for terminating tasks.
   const awaiting = record.phase === 'Starting' ? [] : [...open].filter(isWaiting);
@@ -42,7 +44,7 @@ export function reviewGatherer(
     : checkPlaces(placesInput(state, group, { ...outlook, pool }), chosen);
   const keyOf = (agent: string, own: TaskGroup | undefined) => `${agent} ${own?.gang?.part}`;
   const coming = Map.groupBy(checked.placed, (place) => keyOf(place.agent.id, place.group));
-  const valid = gatherer.places.filter(
+  const valid = accumulation.places.filter(
     (place) =>
       isWaiting(place) &&
       (!open.has(place) || coming.get(keyOf(place.hold.agent, place.group))?.pop()),
@@ -50,8 +52,8 @@ export function reviewGatherer(
   const places = valid.map(({ hold }) => hold);
   const members = membersOf(state, group);
   const isForming = forecast.stayingOf(group.jobUid).length === 0;
-  const superseded = record.phase === 'Starting' ? gatherer.superseded : [];
-  if (isScattered(state, [...valid, ...withGroups(gatherer, superseded)]))
+  const superseded = record.phase === 'Starting' ? accumulation.superseded : [];
+  if (isScattered(state, [...valid, ...withGroups(accumulation, superseded)]))
     return { kind: 'scattered' };
   const kept = new Set([...places, ...superseded].map(({ instance }) => instance));
   const elsewhere = members.length - superseded.length;
@@ -59,8 +61,9 @@ export function reviewGatherer(
     nowMs: outlook.nowMs,
     places: placesOf(record).filter(({ instance }) => kept.has(instance)),
     minPlaces: isForming ? (group.gang?.minCount ?? 1) - elsewhere : 1,
-    held: gathered.beside([gatherer], (held) => held),
-    isPreempting: record.phase === 'Starting' && gatherer.workload.records.preemptions.some(isOpen),
+    held: accumulated.beside([accumulation], (held) => held),
+    isPreempting:
+      record.phase === 'Starting' && accumulation.workload.records.preemptions.some(isOpen),
     startsByMs:
       checked.freeAtMs > 0
         ? checked.freeAtMs + START_MARGIN_MS
@@ -70,20 +73,21 @@ export function reviewGatherer(
 
 /**
  * Returns the holds of expected members in whose room another workload can now start. Only one that
- * began to gather after `gang` counts, because only more important work may begin on such an agent.
+ * began to accumulate after `gang` counts, because only more important work may begin on such an
+ * agent.
  */
-function lostPlaces({ gathered }: GatheredState, gang: JudgedGatherer) {
-  const ready = gathered.gatherers
+function lostPlaces({ accumulated }: GatheredState, gang: JudgedAccumulation) {
+  const ready = accumulated.accumulations
     .filter(({ record }) => record.phase === 'Gathering' && record.since >= gang.record.since)
     .flatMap(({ places, open }) => places.filter((place) => !open.includes(place)));
-  return gathered.takenOn(new Set(ready.map(({ hold }) => hold.agent)));
+  return accumulated.takenOn(new Set(ready.map(({ hold }) => hold.agent)));
 }
 
 type Place = Pick<JudgedPlace, 'hold' | 'group'>;
 
 /** Returns the places of those holds whose instance is pending. */
 function withGroups(
-  { workload }: JudgedGatherer,
+  { workload }: JudgedAccumulation,
   holds: readonly Place['hold'][],
 ): readonly Place[] {
   if (holds.length === 0) return [];

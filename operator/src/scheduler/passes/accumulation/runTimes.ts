@@ -1,8 +1,8 @@
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { lazy, memoize } from '../../../../../common/model/memo.ts';
-import type { PlacesInput } from '../../../placement/gathering/decidePlaces.ts';
-import type { Reclaimers } from '../../../placement/gathering/rules.ts';
-import { rightsAsWhole, wouldBeReclaimed } from '../../../placement/gathering/rules.ts';
+import type { PlacesInput } from '../../../placement/accumulation/decidePlaces.ts';
+import type { Reclaimers } from '../../../placement/accumulation/rules.ts';
+import { rightsAsWhole, wouldBeReclaimed } from '../../../placement/accumulation/rules.ts';
 import type { PreemptionState } from '../../../placement/preemption/state.ts';
 import type { Terms } from '../../../placement/preemption/terms.ts';
 import { isOfFramework } from '../../../tasks/jobOfPod.ts';
@@ -47,7 +47,7 @@ const endingBy = memoize((endOf: PlacesInput['endOf']) =>
  * Returns the input for `decidePlaces`. A service task never ends by itself. It still counts as
  * ending if the waiting task group may reclaim it.
  *
- * The group can thus gather room on an agent where a service runs next to short tasks. Reclaim
+ * The group can thus accumulate room on an agent where a service runs next to short tasks. Reclaim
  * alone might never free such an agent. New short tasks keep arriving there, and each ends before
  * it is old enough to be reclaimed.
  */

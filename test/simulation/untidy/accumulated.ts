@@ -12,12 +12,13 @@ import {
 import type { Finding } from './finding.ts';
 import { faultsOn, outranks, without } from './reference.ts';
 
-// The operator chooses for which job it gathers room, and on which agent. The reference counts with
-// that choice, and `judgeGathering` checks it. The size of the hold is computed from the Pods.
+// The operator chooses for which job it accumulates room, and on which agent. The reference counts
+// with that choice, and `judgeAccumulation` checks it. The size of the hold is computed from the
+// Pods.
 // Source: docs/concepts/large-pods.md.
 
-/** Returns the agents on which room is gathered for the job, as its status claims. */
-export const gathersOn = ({ status }: Job): readonly string[] =>
+/** Returns the agents on which room is accumulated for the job, as its status claims. */
+export const accumulatesOn = ({ status }: Job): readonly string[] =>
   (status.gathering?.places ?? []).map(({ agent }) => agent);
 
 /** Held room. The victims on its node still use a part of the room that the instance will get. */
@@ -26,7 +27,8 @@ interface Place {
   readonly victims?: readonly LivePod[];
 }
 
-const gatheredPlaces = (job: Job): readonly Place[] => gathersOn(job).map((node) => ({ node }));
+const accumulatedPlaces = (job: Job): readonly Place[] =>
+  accumulatesOn(job).map((node) => ({ node }));
 
 /** Returns the places of the job's unfinished preemptions whose instances have no Pod yet. */
 const preemptsOn = ({ pods }: Cluster, job: Job): readonly Place[] =>
@@ -51,7 +53,11 @@ const preemptsOn = ({ pods }: Cluster, job: Job): readonly Place[] =>
  * Adds the holds of some jobs to the cluster. A hold takes room and quota like a task, but it has no
  * labels or ports, and it is never a victim.
  */
-function withHolds(cluster: Cluster, holders: readonly Job[], holdsOn = gatheredPlaces): Cluster {
+function withHolds(
+  cluster: Cluster,
+  holders: readonly Job[],
+  holdsOn = accumulatedPlaces,
+): Cluster {
   let state = cluster;
   for (const job of holders)
     for (const { node, victims = [] } of holdsOn(job)) {
@@ -106,20 +112,23 @@ const isGuaranteed = (cluster: Cluster, job: Job, other: Job): boolean =>
   });
 
 /** The stories have no time limits and no fair shares, which would be further reasons. */
-const mayUseRoomOf = (cluster: Cluster, job: Job, gatherer: Job): boolean =>
-  job.name === gatherer.name ||
-  outranks(job, gatherer) ||
+const mayUseRoomOf = (cluster: Cluster, job: Job, accumulating: Job): boolean =>
+  job.name === accumulating.name ||
+  outranks(job, accumulating) ||
   job.isEstablished === true ||
-  (isGuaranteed(cluster, job, gatherer) && !isGuaranteed(cluster, gatherer, job));
+  (isGuaranteed(cluster, job, accumulating) && !isGuaranteed(cluster, accumulating, job));
 
-/** Returns the cluster with the gathered holds that the job may not use. */
+/** Returns the cluster with the accumulated holds that the job may not use. */
 export const withHoldsAgainst = (cluster: Cluster, job: Job): Cluster =>
   withHolds(
     cluster,
-    cluster.jobs.filter((gatherer) => !mayUseRoomOf(cluster, job, gatherer)),
+    cluster.jobs.filter((accumulating) => !mayUseRoomOf(cluster, job, accumulating)),
   );
 
-/** Returns the cluster with the gathered holds of all other jobs, as a pending report describes it. */
+/**
+ * Returns the cluster with the accumulated holds of all other jobs, as a pending report describes
+ * it.
+ */
 export const withHoldsOfOthers = (cluster: Cluster, job: Job): Cluster =>
   withHolds(
     cluster,
@@ -128,8 +137,8 @@ export const withHoldsOfOthers = (cluster: Cluster, job: Job): Cluster =>
 
 function faultOf(cluster: Cluster, job: Job): string | undefined {
   if (waitingCount(cluster, job) <= 0) return 'for a job that does not wait';
-  // A tenth of the agents may gather, and at least one.
-  if (cluster.jobs.flatMap(gathersOn).length > Math.max(1, cluster.agents.length / 10))
+  // A tenth of the agents may accumulate, and at least one.
+  if (cluster.jobs.flatMap(accumulatesOn).length > Math.max(1, cluster.agents.length / 10))
     return 'on too many agents';
   const endsByItself = ({ task, state }: LivePod): boolean =>
     state !== 'stuck' &&
@@ -139,7 +148,7 @@ function faultOf(cluster: Cluster, job: Job): string | undefined {
   // Only the tasks in the way are awaited. So a task may still need a Pod that ends by itself, and
   // the tasks on other agents may go on meeting their role's guarantee.
   const isHopeless = cluster.agents.some((agent) => {
-    if (!gathersOn(job).includes(agent.name)) return false;
+    if (!accumulatesOn(job).includes(agent.name)) return false;
     const inTheWay = ending.filter(({ node }) => node === agent.name);
     return (
       faultsOn(without(cluster, inTheWay), job, agent).length > 0 &&
@@ -152,12 +161,12 @@ function faultOf(cluster: Cluster, job: Job): string | undefined {
   return isHopeless ? 'where it cannot become enough' : undefined;
 }
 
-/** Finds gathered room that only keeps other jobs waiting. */
-export const judgeGathering = (cluster: Cluster): readonly Finding[] =>
+/** Finds accumulated room that only keeps other jobs waiting. */
+export const judgeAccumulation = (cluster: Cluster): readonly Finding[] =>
   cluster.jobs.flatMap((job): Finding[] => {
-    const fault = gathersOn(job).length === 0 ? undefined : faultOf(cluster, job);
+    const fault = accumulatesOn(job).length === 0 ? undefined : faultOf(cluster, job);
     if (fault === undefined) return [];
     const kind = `room is gathered ${fault}`;
-    const message = `${kind}: ${job.name} on ${gathersOn(job).join(', ')}`;
+    const message = `${kind}: ${job.name} on ${accumulatesOn(job).join(', ')}`;
     return [{ oracle: 'waiting', kind, message }];
   });

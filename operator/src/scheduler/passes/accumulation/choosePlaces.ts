@@ -8,33 +8,33 @@ import {
   decidePlaces,
   type Places,
   shortlistPlaces,
-} from '../../../placement/gathering/decidePlaces.ts';
-import { precedes } from '../../../placement/gathering/rules.ts';
+} from '../../../placement/accumulation/decidePlaces.ts';
+import { precedes } from '../../../placement/accumulation/rules.ts';
 import { domainsOf } from '../../../placement/preemption/draftGang.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
-import type { JudgedGatherer } from './gatheredPlaces.ts';
+import type { JudgedAccumulation } from './accumulatedPlaces.ts';
 import { type Outlook, placesInput } from './runTimes.ts';
 
 /**
- * At most a tenth of the agents may gather room at one time, and no more than this constant. Each
- * pool gets its part of that limit, and at least one agent. An agent does not count if it gathers
- * room for an unstarted gang.
+ * At most a tenth of the agents may accumulate room at one time, and no more than this constant.
+ * Each pool gets its part of that limit, and at least one agent. An agent does not count if it
+ * accumulates room for an unstarted gang.
  */
 const MAX_AGENTS = 100;
 
 export interface PlacesRequest extends Outlook {
   /**
-   * The number of instances to gather room for. For a gang that has not started, the gang's
+   * The number of instances to accumulate room for. For a gang that has not started, the gang's
    * `minCount` is used instead.
    */
   readonly tasks: number;
   /** The waiting tasks, in the order of `inPlanOrder`. */
   readonly waiting: readonly PendingTask[];
-  /** The pool in which to gather. If unset, all agents are examined together. */
+  /** The pool in which to accumulate. If unset, all agents are examined together. */
   readonly pool: string | undefined;
   /** True if the group's role may not preempt now. */
   readonly stopsNothing: boolean;
-  /** The agents to skip, because the workload recently gathered there and gained no room. */
+  /** The agents to skip, because the workload recently accumulated there and gained no room. */
   readonly avoided: ReadonlySet<AgentId>;
   /** If set, only these agents are examined. `shortlistAgents` computes the set. */
   readonly shortlist?: ReadonlySet<AgentId> | undefined;
@@ -51,8 +51,8 @@ const within = (pool: string | undefined, agents: readonly AllocatorAgent[]) =>
   pool === undefined ? agents : agents.filter((agent) => poolOf(agent).name === pool);
 
 export interface Choice extends Places {
-  /** The workloads that must stop gathering, so that this group can gather. */
-  readonly displaced: readonly JudgedGatherer[];
+  /** The workloads that must stop accumulating, so that this group can accumulate. */
+  readonly displaced: readonly JudgedAccumulation[];
 }
 
 /**
@@ -65,7 +65,7 @@ export function* shortlistAgents(
   group: TaskGroup,
   wanted: PlacesRequest,
 ): Generator<void, PlacesRequest['shortlist']> {
-  const { forecast, gathered } = state;
+  const { forecast, accumulated } = state;
   const gang = isForming(state, group) ? group.gang : undefined;
   if (gang?.topologyKey !== undefined || forecast.agents.size <= MAX_AGENTS) return undefined;
   const agents = yield* shortlistPlaces(
@@ -73,7 +73,7 @@ export function* shortlistAgents(
     within(wanted.pool, forecast.agentsFor(group)),
     {
       count: gang?.minCount ?? Math.min(wanted.tasks, MAX_AGENTS),
-      spare: wanted.avoided.size + gathered.gatherers.flatMap(({ places }) => places).length,
+      spare: wanted.avoided.size + accumulated.accumulations.flatMap(({ places }) => places).length,
     },
   );
   forecast.forget(group);
@@ -81,9 +81,9 @@ export function* shortlistAgents(
 }
 
 /**
- * Chooses the agents on which to gather room for a group. It first tries the agents on which no
- * other workload gathers. If that fails, the group may take over the agents of workloads that rank
- * below it (see `precedes`).
+ * Chooses the agents on which to accumulate room for a group. It first tries the agents on which no
+ * other workload accumulates. If that fails, the group may take over the agents of workloads that
+ * rank below it (see `precedes`).
  */
 export function choosePlaces(
   state: GatheredState,
@@ -91,29 +91,29 @@ export function choosePlaces(
   wanted: PlacesRequest,
 ): Choice | undefined {
   const { pool } = wanted;
-  const gatherers = state.gathered.gatherers.filter(
+  const accumulations = state.accumulated.accumulations.filter(
     ({ places }) =>
       pool === undefined ||
       places.some(({ hold }) => poolOf(state.forecast.agents.get(hold.agent)).name === pool),
   );
-  const beside = placesBeside(state, group, wanted, gatherers);
+  const beside = placesBeside(state, group, wanted, accumulations);
   if (beside !== undefined) return { ...beside, displaced: [] };
-  state.forecast.visits += gatherers.length;
-  const lower = gatherers.filter(
+  state.forecast.visits += accumulations.length;
+  const lower = accumulations.filter(
     (other) =>
       other.open.length > 0 &&
-      precedes({ state, group, gatherer: other.group, pool: other.pool }) &&
-      !precedes({ state, group: other.group, gatherer: group, pool: other.pool }),
+      precedes({ state, group, accumulating: other.group, pool: other.pool }) &&
+      !precedes({ state, group: other.group, accumulating: group, pool: other.pool }),
   );
   if (lower.length === 0) return undefined;
-  const others = gatherers.filter((other) => !lower.includes(other));
+  const others = accumulations.filter((other) => !lower.includes(other));
   const places = placesBeside(state, group, { ...wanted, tasks: 1 }, others);
   if (places === undefined) return undefined;
   const ids = new Set(places.agents.map(({ id }) => id));
   const isGang = isForming(state, group);
   const alike = lower.filter((other) => isForming(state, other.group) === isGang);
   const here = lower.filter((other) => other.places.some(({ hold }) => ids.has(hold.agent)));
-  const elsewhere = gatherers.filter((other) => !here.includes(other));
+  const elsewhere = accumulations.filter((other) => !here.includes(other));
   const hasAgent = agentsLeft(state, elsewhere, pool) > 0;
   const rivals = isGang ? alike : hasAgent ? [] : alike.slice(-1);
   // A running gang keeps the room of its expected members until the group can start (`lostPlaces`).
@@ -121,10 +121,10 @@ export function choosePlaces(
   return { ...places, displaced: [...new Set(displaced)] };
 }
 
-/** Returns how many more agents may gather room. Unstarted gangs are exempt from this limit. */
+/** Returns how many more agents may accumulate room. Unstarted gangs are exempt from this limit. */
 function agentsLeft(
   state: GatheredState,
-  gatherers: readonly JudgedGatherer[],
+  accumulations: readonly JudgedAccumulation[],
   pool: string | undefined,
 ): number {
   const { agents } = state.forecast;
@@ -133,38 +133,39 @@ function agentsLeft(
     1,
     Math.floor(Math.min(size / 10, (MAX_AGENTS * size) / (agents.size || 1))),
   );
-  const singles = gatherers.filter(({ group }) => !isForming(state, group));
+  const singles = accumulations.filter(({ group }) => !isForming(state, group));
   return most - new Set(singles.flatMap(({ open }) => open.map(({ hold }) => hold.agent))).size;
 }
 
 /**
- * Chooses the agents on which to gather room for the group. Skips every agent on which one of
- * `gatherers` holds room, because an agent gathers for one workload at a time.
+ * Chooses the agents on which to accumulate room for the group. Skips every agent on which one of
+ * `accumulations` holds room, because an agent accumulates for one workload at a time.
  *
- * Unstarted gangs gather one after another. Such a gang gets no agents at all if it could use an
- * agent on which another unstarted gang gathers.
+ * Unstarted gangs accumulate one after another. Such a gang gets no agents at all if it could use
+ * an agent on which another unstarted gang accumulates.
  */
 function placesBeside(
   state: GatheredState,
   group: TaskGroup,
   wanted: PlacesRequest,
-  gatherers: readonly JudgedGatherer[],
+  accumulations: readonly JudgedAccumulation[],
 ): Places | undefined {
   const { forecast } = state;
   const gang = isForming(state, group) ? group.gang : undefined;
-  const count = gang?.minCount ?? Math.min(wanted.tasks, agentsLeft(state, gatherers, wanted.pool));
+  const count =
+    gang?.minCount ?? Math.min(wanted.tasks, agentsLeft(state, accumulations, wanted.pool));
   if (count <= 0) return undefined;
   const holders = new Map(
-    gatherers.flatMap((gatherer) =>
-      gatherer.places.map(({ hold }) => [hold.agent, gatherer.group] as const),
+    accumulations.flatMap((accumulation) =>
+      accumulation.places.map(({ hold }) => [hold.agent, accumulation.group] as const),
     ),
   );
   const possible = within(wanted.pool, forecast.agentsFor(group));
   const rivals = new Set(possible.flatMap(({ id }) => holders.get(id) ?? []));
   if (gang && [...rivals].some((rival) => isForming(state, rival))) return undefined;
-  // A part may run in another pool, where it displaces no gatherer.
+  // A part may run in another pool, where it displaces no accumulating workload.
   const elsewhere = new Set(
-    state.gathered.gatherers
+    state.accumulated.accumulations
       .filter(({ pool }) => wanted.pool !== undefined && pool !== wanted.pool)
       .flatMap(({ places }) => places.map(({ hold }) => hold.agent)),
   );
@@ -172,7 +173,7 @@ function placesBeside(
   const agents = possible.filter(
     ({ id }) => !holders.has(id) && !wanted.avoided.has(id) && (wanted.shortlist?.has(id) ?? true),
   );
-  // Only an unstarted gang gathers for several groups at once.
+  // Only an unstarted gang accumulates for several groups at once.
   const { waiting } = wanted;
   const other = gang ? -1 : waiting.findIndex((task) => task.group !== waiting[0]?.group);
   const batches = batchesOf(waiting.slice(0, other < 0 ? count : Math.min(count, other)));

@@ -65,106 +65,113 @@ export function isOvertaken(
 }
 
 /**
- * Two task groups that compete for room. The room is being gathered for `gatherer`, and the waiting
- * `group` wants to use it.
+ * Two task groups that compete for room. The room is being accumulated for `accumulating`, and the
+ * waiting `group` wants to use it.
  */
 interface Rivalry {
   readonly state: PreemptionState;
   readonly group: TaskGroup;
   /** Returns the time by which the tasks of `group` will have ended, if they start now. */
   readonly goneByMs: () => number;
-  readonly gatherer: TaskGroup;
+  readonly accumulating: TaskGroup;
   /** The pool of the room. Guarantees and shares are judged there. */
   readonly pool: string;
   readonly startsByMs: number | undefined;
   /**
    * True if `group` belongs to a service or a running gang, and all tasks of that workload were
-   * running when `gatherer` began to gather room.
+   * running when `accumulating` began to accumulate room.
    */
   readonly isEstablished?: boolean;
-  /** True while `group` must look for room beside the burst of `gatherer`, even if it is a service. */
+  /**
+   * True while `group` must look for room beside the burst of `accumulating`, even if it is a
+   * service.
+   */
   readonly awaitsOtherRoom?: boolean;
 }
 
-/** The reasons for which a group may use gathered room. */
-const MAY_USE_GATHERED: { readonly [reason: string]: (rivalry: Rivalry) => boolean } = {
-  HigherRank: ({ group, gatherer }) => ruleFor(group, gatherer) !== undefined,
+/** The reasons for which a group may use accumulated room. */
+const MAY_USE_ACCUMULATED: { readonly [reason: string]: (rivalry: Rivalry) => boolean } = {
+  HigherRank: ({ group, accumulating }) => ruleFor(group, accumulating) !== undefined,
   Essential: (rivalry) => !rivalry.awaitsOtherRoom && goesFirstInRole(rivalry),
   Backfill: ({ goneByMs, startsByMs }) => startsByMs !== undefined && goneByMs() <= startsByMs,
   Established: ({ isEstablished = false, awaitsOtherRoom }) => isEstablished && !awaitsOtherRoom,
   Guarantee: hasBetterGuarantee,
   FairShare: (rivalry) =>
     !yieldsToBurst(rivalry) &&
-    !rivalry.state.forecast.isServedFirst(rivalry.gatherer) &&
+    !rivalry.state.forecast.isServedFirst(rivalry.accumulating) &&
     (couldReclaim(rivalry) || couldReclaimInstead(rivalry)),
 };
 
-type Rivals = Pick<Rivalry, 'state' | 'group' | 'gatherer' | 'pool'>;
+type Rivals = Pick<Rivalry, 'state' | 'group' | 'accumulating' | 'pool'>;
 
 /**
- * Whether `rivalry.group` may use the room that is being kept for `rivalry.gatherer`.
+ * Whether `rivalry.group` may use the room that is being kept for `rivalry.accumulating`.
  * Assumes: the forecast shows that room as free, so that no role is charged for it.
  */
-export const mayUseGathered = (rivalry: Rivalry): boolean =>
-  Object.values(MAY_USE_GATHERED).some((applies) => applies(rivalry));
+export const mayUseAccumulated = (rivalry: Rivalry): boolean =>
+  Object.values(MAY_USE_ACCUMULATED).some((applies) => applies(rivalry));
 
 /**
- * Whether `group` may take the room that is gathered for `gatherer`.
+ * Whether `group` may take the room that is accumulated for `accumulating`.
  * Only rank, essential tasks, guarantee and fair share count here.
  */
 export const precedes = (rivals: Rivals): boolean =>
-  mayUseGathered({
+  mayUseAccumulated({
     ...rivals,
     startsByMs: undefined,
     goneByMs: () => 0,
-    awaitsOtherRoom: rivals.state.forecast.bursts.keepsRoomFor(rivals.gatherer),
+    awaitsOtherRoom: rivals.state.forecast.bursts.keepsRoomFor(rivals.accumulating),
   });
 
-function goesFirstInRole({ state: { forecast }, group, gatherer }: Rivals): boolean {
-  if (group.role !== gatherer.role || group.tier !== gatherer.tier) return false;
-  return compareRanks(forecast.rankOf(group), forecast.rankOf(gatherer)) > 0;
+function goesFirstInRole({ state: { forecast }, group, accumulating }: Rivals): boolean {
+  if (group.role !== accumulating.role || group.tier !== accumulating.tier) return false;
+  return compareRanks(forecast.rankOf(group), forecast.rankOf(accumulating)) > 0;
 }
 
 /** A guarantee keeps its room also against a higher tier, and while reclaim is off. */
-function hasBetterGuarantee({ state: { forecast }, group, gatherer, pool }: Rivals): boolean {
+function hasBetterGuarantee({ state: { forecast }, group, accumulating, pool }: Rivals): boolean {
   const books = forecast.guarantees;
-  if (books === undefined || group.role === gatherer.role) return false;
+  if (books === undefined || group.role === accumulating.role) return false;
   const isGuaranteed = (own: TaskGroup, other: TaskGroup): boolean =>
     new Taker(books.in(pool), books.classOfWaiting(own)).levelTo(other.role).isGuaranteed;
-  return isGuaranteed(group, gatherer) && !isGuaranteed(gatherer, group);
+  return isGuaranteed(group, accumulating) && !isGuaranteed(accumulating, group);
 }
 
 const yieldsToBurst = ({
   state: { forecast },
   group,
-  gatherer,
+  accumulating,
   awaitsOtherRoom = false,
 }: Rivalry): boolean =>
-  forecast.bursts.keepsRoomFor(gatherer) &&
-  (awaitsOtherRoom || !forecast.bursts.yieldsTo(gatherer, group));
+  forecast.bursts.keepsRoomFor(accumulating) &&
+  (awaitsOtherRoom || !forecast.bursts.yieldsTo(accumulating, group));
 
-function couldReclaim({ state, group, gatherer, pool }: Rivals): boolean {
+function couldReclaim({ state, group, accumulating, pool }: Rivals): boolean {
   const books = booksFor(state, group);
   const rule =
     books &&
-    ruleOnceStarted(books.in(pool), books.classOfWaiting(group), books.classOfWaiting(gatherer));
+    ruleOnceStarted(
+      books.in(pool),
+      books.classOfWaiting(group),
+      books.classOfWaiting(accumulating),
+    );
   return rule !== undefined;
 }
 
 /**
- * Whether `group` could reclaim running tasks of the gatherer's role, and would have to make up for
- * the gathered room with them. That is so if the gatherer is owed nothing itself, or if a limit of
- * both roles is used up even without that room.
+ * Whether `group` could reclaim running tasks of the accumulating workload's role, and would have
+ * to make up for the accumulated room with them. That is so if the accumulating workload is owed
+ * nothing itself, or if a limit of both roles is used up even without that room.
  */
-function couldReclaimInstead({ state, group, gatherer, pool }: Rivals): boolean {
-  const books = gatherer.tier === 'preemptible' ? booksFor(state, group) : undefined;
-  if (books === undefined || gatherer.role === group.role) return false;
+function couldReclaimInstead({ state, group, accumulating, pool }: Rivals): boolean {
+  const books = accumulating.tier === 'preemptible' ? booksFor(state, group) : undefined;
+  if (books === undefined || accumulating.role === group.role) return false;
   const takerFor = (own: TaskGroup) => new Taker(books.in(pool), books.classOfWaiting(own));
   const { limitOf } = quotaVeto(state.forecast.quota, { ...group, pool }, LIMIT_CHECKS) ?? {};
-  const isOwed = coverAt(takerFor(gatherer).levelTo(group.role)) !== undefined;
-  if (isOwed && !(limitOf && isWithin(gatherer.role, limitOf))) return false;
+  const isOwed = coverAt(takerFor(accumulating).levelTo(group.role)) !== undefined;
+  if (isOwed && !(limitOf && isWithin(accumulating.role, limitOf))) return false;
   const taker = takerFor(group);
-  return [...books.in(pool).classesOf(gatherer.role)].some(
+  return [...books.in(pool).classesOf(accumulating.role)].some(
     (running) => running.count > 0 && taker.ruleFor(running) !== undefined,
   );
 }
@@ -188,19 +195,19 @@ export function rightsAsWhole(state: PreemptionState, group: TaskGroup, terms: T
   return rights;
 }
 
-/** The waiting work that could reclaim a task for which room is gathered. */
+/** The waiting work that could reclaim a task for which room is accumulated. */
 export interface Reclaimers {
   readonly groups: () => readonly TaskGroup[];
   /** A job that runs all the tasks that the cluster can hold needs room again when one of them ends. */
   readonly canRun: (group: TaskGroup, stay: (task: TaskView) => boolean) => boolean;
-  /** Set if the gatherer is about to get a burst. */
+  /** Set if the accumulating workload is about to get a burst. */
   readonly hasBurst?: true;
 }
 
 /**
  * Whether the instance would only borrow its room, and waiting work of another role could reclaim it.
- * Room that is gathered for it would stay idle for nothing. That role is judged without its tasks
- * in `mayEndFirst`, because the instance may get their room.
+ * Room that is accumulated for it would stay idle for nothing. That role is judged without its
+ * tasks in `mayEndFirst`, because the instance may get their room.
  * Assumes: the forecast shows the instance, and not the tasks whose end it awaits.
  */
 export function wouldBeReclaimed(

@@ -46,7 +46,7 @@ test('a gang gathers in one pool, and in none whose limit it would pass', async 
 test('a guarantee for the pool may use the room that another role gathers there', async () => {
   const world = await ModelWorld.of({ t4: [1], h100: [2, 1] });
   world.role('lab');
-  // The second node keeps the guarantee free, so that the guarantee does not end the gathering.
+  // The second node keeps the guarantee free, so that the guarantee does not end the accumulation.
   const inH100 = onHost('h100-1');
   world.service('long', 'batch', 1, { ...inH100, isAdhoc: true, spec: { maxRunSeconds: 900 } });
   await world.pass(2);

@@ -7,7 +7,7 @@ import { poolOf } from '../../../../../common/model/pools.ts';
 import { fits, resourcesOf, subtract, sumOf } from '../../../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../../../common/model/rolePaths.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
-import { type Burst, MAX_ROLES_AHEAD } from '../../../../../common/schema/crd/gathering.ts';
+import { type Burst, MAX_ROLES_AHEAD } from '../../../../../common/schema/crd/accumulation.ts';
 import { formatResources, parseResources } from '../../../../../common/schema/quantity.ts';
 import { hasFairShare } from '../../../allocator/sharingAt.ts';
 import type { RoleSpec } from '../../../allocator/types.ts';
@@ -31,7 +31,7 @@ import { ownPath } from '../../../sharing/decideEntitlements.ts';
 import type { ShareBooks } from '../../../sharing/shareBooks.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
-import { GATHER_AFTER_MS } from '../../queue/nextInLine.ts';
+import { ACCUMULATE_AFTER_MS } from '../../queue/nextInLine.ts';
 import { frameworkKeyOf, type Workload } from '../../workload.ts';
 import type { PlanTools } from '../planTools.ts';
 import { BurstHistories } from './burstHistories.ts';
@@ -49,7 +49,7 @@ import { endsIn, type Outlook } from './runTimes.ts';
 
 const MAX_REMEMBERED = 10_000;
 const AWAITS_OTHER = 'it waits for the burst that other work of its role or branch has';
-const AWAITS_TIME = `it may get a burst once it has waited ${GATHER_AFTER_MS / 1000} s`;
+const AWAITS_TIME = `it may get a burst once it has waited ${ACCUMULATE_AFTER_MS / 1000} s`;
 const AWAITS_ENDS =
   'a burst stops no task, so it begins in its turn, and only if the tasks in the way are expected to end';
 
@@ -66,7 +66,10 @@ interface Memory {
   takers?: readonly string[];
 }
 
-/** A burst that is due. It either gathers for `patienceMs`, or waits for the room of the one `after`. */
+/**
+ * A burst that is due. It either accumulates for `patienceMs`, or waits for the room of the one
+ * `after`.
+ */
 interface Grant {
   readonly facts: BurstFacts;
   /** Roles against which it holds, although they may not be ahead now. */
@@ -76,7 +79,7 @@ interface Grant {
   readonly after?: Workload;
 }
 
-/** The outlook of work that gets a burst if it finds agents on which to gather. */
+/** The outlook of work that gets a burst if it finds agents on which to accumulate. */
 export interface BurstOffer extends Outlook {
   readonly follows: boolean;
   readonly record: () => Burst;
@@ -84,7 +87,7 @@ export interface BurstOffer extends Outlook {
 
 /**
  * Gives bursts to work that is larger than its role's share (`decideBurst`), and keeps `status.burst`.
- * A burst begins with gathering, and stops no task. `BurstCover` says what it protects.
+ * A burst begins with accumulation, and stops no task. `BurstCover` says what it protects.
  */
 export class Bursts {
   readonly #tools: PlanTools;
@@ -143,7 +146,7 @@ export class Bursts {
   whyNot(group: TaskGroup, books: ShareBooks): string | undefined {
     const verdict = this.#judge(group, books.pools.size < 2 ? undefined : books.poolsOf(group)[0]);
     const awaited = ({ after, waitedMs }: Grant): string =>
-      after ? AWAITS_OTHER : waitedMs < GATHER_AFTER_MS ? AWAITS_TIME : AWAITS_ENDS;
+      after ? AWAITS_OTHER : waitedMs < ACCUMULATE_AFTER_MS ? AWAITS_TIME : AWAITS_ENDS;
     const why = typeof verdict === 'object' ? awaited(verdict) : verdict;
     const taker = this.#memories.get(group.jobUid)?.takers?.at(-1);
     return why && taker ? `a burst has ended because ${describeTaker(taker)}; ${why}` : why;
@@ -230,7 +233,7 @@ export class Bursts {
       isFollowing: workloads.get(record.follows ?? '')?.records.burst !== undefined,
       mayHoldRoom: () => workload.isPendingKnown === false || hasHold(workload.key),
       hasCaughtUp: () => decideNextBurst(shares) !== undefined,
-      lengthMs: (gatheredMs) => burstLengthMs(shares, gatheredMs),
+      lengthMs: (accumulatedMs) => burstLengthMs(shares, accumulatedMs),
     };
     const step = decideBurstStep(record, facts);
     memory.path = excessesOf(shares).at(-1)?.path ?? memory.path;
@@ -242,7 +245,7 @@ export class Bursts {
     return step;
   }
 
-  /** A burst is for one pool, so it ends if its work gathers or starts in another. */
+  /** A burst is for one pool, so it ends if its work accumulates or starts in another. */
   #isInPool(burst: Burst, places: readonly { readonly agent: string }[]): boolean {
     const agents = agentsById(this.#tools.allocation.snapshot().snapshot.agents);
     return places.some(({ agent }) => sharesPool(burst, poolOf(agents.get(agentId(agent))).name));
@@ -265,15 +268,18 @@ export class Bursts {
     }
   }
 
-  /** Returns a task of a role that was not ahead, which has started in the way of the gathering work. */
+  /**
+   * Returns a task of a role that was not ahead, which has started in the way of the accumulating
+   * work.
+   */
   #intruderOf(workload: Workload, record: Burst): TaskView | undefined {
     const { holds, index, shares, workloads, clock } = this.#tools;
     const endOf = endsIn(workloads, clock.nowMs());
     const startsByMs = timeOf(workload.records.gathering?.startsBy) ?? 0;
     const isLate = (task: TaskView): boolean =>
       task.createdAtMs > parseTime(record.since) && (endOf(task) ?? Infinity) > startsByMs;
-    const own = holds.gathered
-      .gatherers(() => false)
+    const own = holds.accumulated
+      .accumulations(() => false)
       .find((each) => each.workload.key === workload.key);
     for (const [agent, places] of Map.groupBy(own?.places ?? [], (place) => place.agent)) {
       const late = index

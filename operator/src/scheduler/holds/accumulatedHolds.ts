@@ -6,12 +6,12 @@ import { holdKey, PURPOSES } from '../../capacity/hold.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import { holdAllocation, taskAllocation } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
-import { placesOf } from '../records/gatheringRecords.ts';
+import { placesOf } from '../records/accumulationRecords.ts';
 import type { WorkloadSources } from '../records/preemptionRecords.ts';
 import {
-  type Gathering,
   type PreemptionRecords,
   roleOfInstance,
+  type StoredAccumulation,
   type Workload,
 } from '../workload.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
@@ -21,12 +21,12 @@ interface Options extends WorkloadSources {
 }
 
 /**
- * A workload for which room is being gathered as other tasks end. Each of its hold requests states
- * the full size of one instance, even if less room has been gathered so far.
+ * A workload for which room is being accumulated as other tasks end. Each of its hold requests
+ * states the full size of one instance, even if less room has been accumulated so far.
  */
-export interface Gatherer {
+export interface Accumulation {
   readonly workload: Workload;
-  readonly record: Gathering;
+  readonly record: StoredAccumulation;
   /**
    * The hold requests for the instances that have neither a task nor a hold from another source.
    */
@@ -36,25 +36,25 @@ export interface Gatherer {
 }
 
 /**
- * Holds the room that is being gathered for large tasks and gangs. The agents are stored in the
+ * Holds the room that is being accumulated for large tasks and gangs. The agents are stored in the
  * workload's `status.gathering`, so a new leader restores these holds before it makes any offer.
  * Each hold takes whatever room on its agent is not used by tasks or other holds, up to the size of
  * one instance.
  */
-export class GatheredHolds implements HoldSource {
+export class AccumulatedHolds implements HoldSource {
   readonly #options: Options;
   /**
    * The `status.gathering` values that are still being written, by workload key. The room that they
    * describe is already held, because other work could otherwise take it during the write.
    */
-  readonly #assumed = new Map<string, Gathering>();
+  readonly #assumed = new Map<string, StoredAccumulation>();
 
   constructor(options: Options) {
     this.#options = options;
   }
 
   get isEmpty(): boolean {
-    return this.#assumed.size === 0 && this.#options.workloads.gathering().length === 0;
+    return this.#assumed.size === 0 && this.#options.workloads.accumulating().length === 0;
   }
 
   /** Stores a workload's records. The room in `records.gathering` is held before the write ends. */
@@ -68,27 +68,31 @@ export class GatheredHolds implements HoldSource {
   }
 
   /**
-   * Returns the workloads that gather room, in the order in which they get it. Gangs in the phase
-   * `Starting` come first. Otherwise, the workload that began to gather earlier comes first.
+   * Returns the workloads that accumulate room, in the order in which they get it. Gangs in the
+   * phase `Starting` come first. Otherwise, the workload that began to accumulate earlier comes
+   * first.
    */
-  gatherers(hasOtherHold: (request: HoldRequest) => boolean): readonly Gatherer[] {
+  accumulations(hasOtherHold: (request: HoldRequest) => boolean): readonly Accumulation[] {
     if (this.isEmpty) return [];
     const { workloads, allocation } = this.#options;
-    const keys = new Set([...workloads.gathering().map(({ key }) => key), ...this.#assumed.keys()]);
-    const gatherers = [...keys].flatMap((jobKey) => {
+    const keys = new Set([
+      ...workloads.accumulating().map(({ key }) => key),
+      ...this.#assumed.keys(),
+    ]);
+    const accumulations = [...keys].flatMap((jobKey) => {
       const workload = workloads.get(jobKey);
       const record = this.#assumed.get(jobKey) ?? workload?.records.gathering;
       if (workload === undefined || record === undefined) return [];
       return { workload, record, places: keptRequestsOf(workload, record) };
     });
-    const unspent = new Set(allocation().unspent(gatherers.flatMap(({ places }) => places)));
-    return gatherers
-      .map((gatherer) => {
+    const unspent = new Set(allocation().unspent(accumulations.flatMap(({ places }) => places)));
+    return accumulations
+      .map((accumulation) => {
         const { places = [], superseded = [] } = Object.groupBy(
-          gatherer.places.filter((request) => unspent.has(request)),
+          accumulation.places.filter((request) => unspent.has(request)),
           (request) => (hasOtherHold(request) ? 'superseded' : 'places'),
         );
-        return { ...gatherer, places, superseded };
+        return { ...accumulation, places, superseded };
       })
       .sort(
         (left, right) =>
@@ -100,7 +104,7 @@ export class GatheredHolds implements HoldSource {
 
   /** Returns the `holdKey` of each waiting member of the gangs that have found room. */
   startingKeys(): ReadonlySet<string> {
-    const places = this.gatherers(() => false).flatMap((gatherer) => gatherer.places);
+    const places = this.accumulations(() => false).flatMap((accumulation) => accumulation.places);
     return new Set(places.filter(({ purpose }) => purpose === PURPOSES.startingGang).map(holdKey));
   }
 
@@ -108,15 +112,15 @@ export class GatheredHolds implements HoldSource {
     const { world, workloads, allocation } = this.#options;
     const assumed = () =>
       [...this.#assumed].flatMap(([key, record]) => [workloads.get(key), record]);
-    if (book.table.poll(() => [...workloads.gathering(), ...assumed()]).length === 0) return;
+    if (book.table.poll(() => [...workloads.accumulating(), ...assumed()]).length === 0) return;
     book.table.poll(() => allocation().launches());
-    const gatherers = this.gatherers((request) => book.has(request));
+    const accumulations = this.accumulations((request) => book.has(request));
     // A place is left out while its instance has a task, so any Pod of the workload may change it.
-    for (const { workload } of gatherers)
+    for (const { workload } of accumulations)
       book.table.row(workload.key, [], (on) => on.topics.push(workload.key));
     const holdsOn = Map.groupBy(allocation().unspent(book.holds), ({ agent }) => agent);
     const places = Map.groupBy(
-      gatherers.flatMap((each) => each.places),
+      accumulations.flatMap((each) => each.places),
       ({ agent }) => agent,
     );
     for (const place of [...places.values()].flat()) {
@@ -138,17 +142,17 @@ export class GatheredHolds implements HoldSource {
 
 const keptRequestsOf = memoizePair(requestsOf);
 
-function requestsOf(workload: Workload, record: Gathering): readonly HoldRequest[] {
+function requestsOf(workload: Workload, record: StoredAccumulation): readonly HoldRequest[] {
   const { key: jobKey, tier, framework } = workload;
   const pending = record.phase === 'Starting' ? workload.pending : [];
   const resources = parseResources(record.resources);
   // If a gang member's Pod does not exist yet, the Pod may never be created. So the member's hold
-  // keeps the weaker purpose `gathered`, which lets other holds take the room.
+  // keeps the weaker purpose `accumulated`, which lets other holds take the room.
   const absent = new Set(pending.flatMap(({ task }) => (task.isExpected ? task.instance : [])));
   const purposeOf = (instance: number) =>
     record.phase === 'Starting' && !absent.has(instance)
       ? PURPOSES.startingGang
-      : PURPOSES.gathered;
+      : PURPOSES.accumulated;
   const shared = { tier, jobKey, victims: [], ...(framework && { framework: framework.id }) };
   return placesOf(record)
     .filter(({ instance }) => workload.needs(instance))

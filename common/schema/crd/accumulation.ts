@@ -3,7 +3,7 @@ import { ResourceAmounts } from './amounts.ts';
 import { text, time } from './fields.ts';
 import { kube } from './kubeMeta.ts';
 
-export const GatheringRecord = z
+export const AccumulationRecord = z
   .object({
     phase: z
       .enum(['Gathering', 'Starting'])

@@ -4,8 +4,8 @@ import { lazy } from '../../../../../common/model/memo.ts';
 import { min, sumOf } from '../../../../../common/model/resources.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
 import { formatResources } from '../../../../../common/schema/quantity.ts';
-import { compareTimes } from '../../../placement/gathering/decidePlaces.ts';
-import { isOvertaken } from '../../../placement/gathering/rules.ts';
+import { compareTimes } from '../../../placement/accumulation/decidePlaces.ts';
+import { isOvertaken } from '../../../placement/accumulation/rules.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
 import { needsReclaim } from '../../../sharing/rank.ts';
 import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
@@ -13,14 +13,16 @@ import { RECHECK_MS } from '../../../tasks/dryRunTimes.ts';
 import { isOfFramework } from '../../../tasks/jobOfPod.ts';
 import { START_MARGIN_MS } from '../../goneByMs.ts';
 import { FixedTasks } from '../../obstacles/fixedTasks.ts';
-import { GATHER_AFTER_MS } from '../../queue/nextInLine.ts';
-import { describeGathering, recordPlaces } from '../../records/gatheringRecords.ts';
+import { ACCUMULATE_AFTER_MS } from '../../queue/nextInLine.ts';
+import { describeAccumulation, recordPlaces } from '../../records/accumulationRecords.ts';
 import { abandon } from '../../records/preemptionRecords.ts';
-import type { Gathering, PreemptionRecords, Workload } from '../../workload.ts';
+import type { PreemptionRecords, StoredAccumulation, Workload } from '../../workload.ts';
 import { type Contender, withPassedUsers } from '../decideSearchOrder.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 import type { Pass } from '../pass.ts';
 import type { PlanTools } from '../planTools.ts';
+import type { JudgedAccumulation } from './accumulatedPlaces.ts';
+import { AccumulationQueues, type Scope } from './accumulationQueues.ts';
 import type { BurstOffer, Bursts } from './bursts.ts';
 import {
   type Choice,
@@ -30,14 +32,12 @@ import {
   shortlistAgents,
 } from './choosePlaces.ts';
 import { PROGRESS_MS } from './decideReview.ts';
-import type { JudgedGatherer } from './gatheredPlaces.ts';
-import { GatheringQueues, type Scope } from './gatheringQueues.ts';
-import { reviewGatherer } from './reviewGatherer.ts';
+import { reviewAccumulation } from './reviewAccumulation.ts';
 import { endsIn, type Outlook } from './runTimes.ts';
 
-/** How long a workload avoids the agents on which its gathered room did not grow. */
+/** How long a workload avoids the agents on which its accumulated room did not grow. */
 const AVOID_MS = 300_000;
-/** Maximum number of `Forecast.visits` that one pass spends on choosing agents for gathering. */
+/** Maximum number of `Forecast.visits` that one pass spends on choosing agents for accumulation. */
 const MAX_VISITS = 50_000;
 /** A workload that found no agents searches again after this time, if the cluster has changed. */
 const RETRY_MS = 5_000;
@@ -46,38 +46,43 @@ const RETRY_MS = 5_000;
  * unchanged. `VersionWatch` misses some changes, such as a new time limit of a job.
  */
 const REST_RETRY_MS = 300_000;
-/** Only this many waiting groups of each role are asked whether they would reclaim a gatherer. */
+/**
+ * Only this many waiting groups of each role are asked whether they would reclaim an accumulating
+ * workload.
+ */
 const RECLAIMERS_PER_ROLE = 4;
 
 interface Change {
   readonly workload: Workload;
   readonly records: Partial<PreemptionRecords>;
-  readonly scattered: JudgedGatherer['superseded'];
+  readonly scattered: JudgedAccumulation['superseded'];
 }
 
 type Search = PlacesRequest & Partial<BurstOffer> & { readonly isStarving: boolean };
 
 /**
- * Gathers room for large tasks and gangs. Without gathering, small tasks would take each bit of
- * room as it comes free, and a large task would never start. Gathering stops no task.
+ * Accumulates room for large tasks and gangs. Without accumulation, small tasks would take each bit
+ * of room as it comes free, and a large task would never start. Accumulation stops no task.
  *
- * 1. `begin` considers the workloads that have waited for `GATHER_AFTER_MS`. A workload qualifies
- *    for each pool in which it is first in line, or in which smaller tasks start ahead of it.
+ * 1. `begin` considers the workloads that have waited for `ACCUMULATE_AFTER_MS`. A workload
+ *    qualifies for each pool in which it is first in line, or in which smaller tasks start ahead of
+ *    it.
  * 2. `choosePlaces` picks the agents on which ending tasks will free enough room soonest. They are
- *    stored in the workload's `status.gathering`. The workload is now a *gatherer*.
+ *    stored in the workload's `status.gathering`. The workload is now a *accumulating workload*.
  * 3. Each instance gets a hold on its agent. The hold grows as tasks end, up to the instance's
- *    size. Other work may use that room only for the reasons in `mayUseGathered`.
+ *    size. Other work may use that room only for the reasons in `mayUseAccumulated`.
  *    Work that is larger than its role's share needs a burst to keep fair shares out (`Bursts`).
  * 4. Later passes check the holds (`review`). A hold becomes usable once its instance passes all
  *    checks there. The holds of a gang become usable together.
- * 5. Gathering ends when the instances have started or their room can no longer come. If the room
- *    has not grown for `PROGRESS_MS` and no start time is known, the workload tries other agents.
+ * 5. Accumulation ends when the instances have started or their room can no longer come. If the
+ *    room has not grown for `PROGRESS_MS` and no start time is known, the workload tries other
+ *    agents.
  *
  * Example: a task needs 4 CPUs, and each agent runs four batch tasks of 1 CPU from a long queue.
  * The task gets a hold on the agent whose batch tasks end first. The hold grows from 0 to 4 CPUs as
  * they end, and the task then starts there.
  */
-export class GatheringPasses {
+export class AccumulationPasses {
   readonly #tools: PlanTools & { readonly bursts: Bursts };
   /** When each waiting workload last searched for agents, and the cluster version at that time. */
   #searches = new Map<string, { readonly version: number; readonly atMs: number }>();
@@ -91,7 +96,7 @@ export class GatheringPasses {
   }
 
   /**
-   * Updates `status.gathering` of each workload that gathers room. Returns false if it called
+   * Updates `status.gathering` of each workload that accumulates room. Returns false if it called
    * the API server.
    * Errors: the first failed write, after all other writes were tried.
    */
@@ -99,14 +104,14 @@ export class GatheringPasses {
     const { holds, scheduler, workloads, recorder, openPlans } = this.#tools;
     const [state, outlook] = [pass.state(), this.#outlook(pass)];
     const { nowMs } = outlook;
-    const changes = state.gathered.gatherers.flatMap((gatherer): Change | [] => {
-      const { workload, record, places } = gatherer;
+    const changes = state.accumulated.accumulations.flatMap((accumulation): Change | [] => {
+      const { workload, record, places } = accumulation;
       if (openPlans.has(workload.key)) return [];
       if (workload.isPendingKnown === false && nowMs < parseTime(record.until)) return [];
       const isRefused = record.phase === 'Gathering' && scheduler.rejectionOf(workload.key);
-      const bursting = isRefused ? undefined : this.#withNewBurst(state, gatherer, outlook);
+      const bursting = isRefused ? undefined : this.#withNewBurst(state, accumulation, outlook);
       if (bursting) return { workload, records: bursting, scattered: [] };
-      const review = isRefused ? undefined : reviewGatherer(state, gatherer, outlook);
+      const review = isRefused ? undefined : reviewAccumulation(state, accumulation, outlook);
       const gathering = review?.kind === 'keep' ? review.record : undefined;
       if (review?.kind === 'move') {
         const agents = new Set(places.map(({ hold }) => hold.agent));
@@ -114,7 +119,7 @@ export class GatheringPasses {
         const note = `the reserved capacity has not grown for ${PROGRESS_MS / 60_000} minutes and is released; other nodes are tried`;
         recorder.event(workload.object, 'Warning', 'GatheringMoved', note);
       }
-      const scattered = review?.kind === 'scattered' ? gatherer.superseded : [];
+      const scattered = review?.kind === 'scattered' ? accumulation.superseded : [];
       return equalJson(gathering, record) ? [] : { workload, records: { gathering }, scattered };
     });
     const saving = tryEach(changes, async ({ workload, records, scattered }) => {
@@ -122,7 +127,7 @@ export class GatheringPasses {
       const causes = new Map(scattered.map(({ instance }) => [instance, { why }]));
       if (causes.size > 0) await abandon(this.#tools, workload.key, causes);
       const latest = causes.size > 0 ? workloads.get(workload.key) : undefined;
-      await holds.gathered.save(latest ?? workload, records);
+      await holds.accumulated.save(latest ?? workload, records);
     });
     if (changes.length > 0) await pass.call(saving);
     // A gang's instances beyond `minCount` may start now.
@@ -131,29 +136,31 @@ export class GatheringPasses {
     return changes.length === 0 && !hasAsked;
   }
 
-  /** Work keeps the room that it has gathered, if its role's share shrinks and a burst is due. */
-  #withNewBurst(state: GatheredState, gatherer: JudgedGatherer, outlook: Outlook) {
-    const { workload, record, group, pool } = gatherer;
+  /**
+   * Work keeps the room that it has accumulated, if its role's share shrinks and a burst is due.
+   */
+  #withNewBurst(state: GatheredState, accumulation: JudgedAccumulation, outlook: Outlook) {
+    const { workload, record, group, pool } = accumulation;
     const { forecast } = state;
     if (workload.pending.length === 0 || record.phase !== 'Gathering' || !forecast.shares)
       return undefined;
-    if (group.gang === undefined && gatherer.places.length > 1) return undefined;
+    if (group.gang === undefined && accumulation.places.length > 1) return undefined;
     const scope = forecast.pools.length < 2 ? undefined : pool;
     const offer = this.#tools.bursts.offer(group, scope, outlook);
-    const review = offer && reviewGatherer(state, gatherer, offer);
+    const review = offer && reviewAccumulation(state, accumulation, offer);
     if (offer === undefined || review?.kind !== 'keep') return undefined;
     const burst = offer.record();
     return { gathering: { ...review.record, until: burst.until }, burst };
   }
 
   /**
-   * A ResourceQuota may fill while a gang gathers, and the gang would then start short. A refusal
-   * ends the gathering at the next review. Returns true if the API server was asked.
+   * A ResourceQuota may fill while a gang accumulates, and the gang would then start short. A
+   * refusal ends the accumulation at the next review. Returns true if the API server was asked.
    */
   async #checkAdmission(pass: Pass, state: GatheredState): Promise<boolean> {
     const { scheduler, clock } = this.#tools;
     if (clock.monotonicMs() < this.#admissionDueMs) return false;
-    const gangs = state.gathered.gatherers.flatMap(({ workload, record, group, places }) => {
+    const gangs = state.accumulated.accumulations.flatMap(({ workload, record, group, places }) => {
       if (record.phase !== 'Gathering' || !isForming(state, group)) return [];
       const held = new Set(places.map(({ hold }) => hold.instance));
       const tasks = workload.pending.flatMap(({ task }) => (held.has(task.instance) ? task : []));
@@ -166,8 +173,8 @@ export class GatheringPasses {
   }
 
   /**
-   * Work that waits only for a moment is no reclaimer, or it would end each gathering. A new leader
-   * cannot see how long a framework has waited, and takes it to have waited long enough.
+   * Work that waits only for a moment is no reclaimer, or it would end each accumulation. A new
+   * leader cannot see how long a framework has waited, and takes it to have waited long enough.
    */
   #outlook(pass: Pass): Outlook {
     const { clock, workloads, shares } = this.#tools;
@@ -175,7 +182,7 @@ export class GatheringPasses {
     const mayReclaim = ({ tasks: [{ group, sinceMs }], tasks, stopsNothing }: Contender) =>
       !stopsNothing &&
       needsReclaim(group) &&
-      (nowMs - sinceMs >= GATHER_AFTER_MS ||
+      (nowMs - sinceMs >= ACCUMULATE_AFTER_MS ||
         workloads.get(group.jobKey)?.framework?.mayHaveWaitedBefore(sinceMs)) &&
       shares.runnable(group, tasks.length, () => false) > 0;
     const groups = lazy(() => {
@@ -189,34 +196,34 @@ export class GatheringPasses {
     return { nowMs, endOf: endsIn(workloads, nowMs), reclaimers: { groups, canRun } };
   }
 
-  /** Begins to gather room for at most one group, and updates `NextInLine`. */
+  /** Begins to accumulate room for at most one group, and updates `NextInLine`. */
   async begin(pass: Pass, version: number): Promise<void> {
     const { scheduler, holds } = this.#tools;
     const due = scheduler.nextInLine.due();
     for (const { waiting } of due) this.#searches.delete(waiting[0]?.group.jobKey ?? '');
-    // The gatherer may have started during this pass.
+    // The accumulating workload may have started during this pass.
     if (due.length > 0) pass.refresh();
     const unserved = await this.#search(pass, version);
-    for (const { gatherer, waiting } of due)
+    for (const { accumulating, waiting } of due)
       if (!unserved.some(({ tasks }) => tasks[0].group.jobKey === waiting[0]?.group.jobKey))
-        scheduler.nextInLine.end(gatherer);
+        scheduler.nextInLine.end(accumulating);
     const seen = `${version} ${pass.contenders().length}`;
-    if (holds.gathered.isEmpty) scheduler.nextInLine.set([]);
+    if (holds.accumulated.isEmpty) scheduler.nextInLine.set([]);
     else if (seen !== this.#linedUp)
-      scheduler.nextInLine.set(new GatheringQueues(pass, this.#tools).lineups());
+      scheduler.nextInLine.set(new AccumulationQueues(pass, this.#tools).lineups());
     this.#linedUp = seen;
   }
 
   /**
-   * Searches for agents for one waiting task group after another. Begins to gather room for the first
-   * group that finds suitable agents, and then returns the groups that it did not reach.
+   * Searches for agents for one waiting task group after another. Begins to accumulate room for the
+   * first group that finds suitable agents, and then returns the groups that it did not reach.
    */
   async #search(pass: Pass, version: number): Promise<readonly Contender[]> {
     const { obstacles, index } = this.#tools;
     if (pass.isSliceOver) await pass.yield();
     const due = this.#due(pass.contenders(), version);
     if (due.length === 0) return [];
-    const queues = new GatheringQueues(pass, this.#tools);
+    const queues = new AccumulationQueues(pass, this.#tools);
     const maxVisits = pass.visits + MAX_VISITS;
     const outlook = this.#outlook(pass);
     const { nowMs, endOf } = outlook;
@@ -235,9 +242,9 @@ export class GatheringPasses {
       if (pass.visits >= maxVisits) return ordered.slice(at);
       if (pass.isSliceOver) await pass.yield();
       this.#searches.set(group.jobKey, { version, atMs: nowMs });
-      if (obstacles.whyHopeless(group, 'gathering', fixed) !== undefined) continue;
+      if (obstacles.whyHopeless(group, 'accumulation', fixed) !== undefined) continue;
       const searches = this.#searchesFor(pass.state(), next, { queues, ...outlook });
-      if (searches.length > 0 && (await this.#tryToGather(pass, next, searches)))
+      if (searches.length > 0 && (await this.#tryToAccumulate(pass, next, searches)))
         return ordered.slice(at + 1);
     }
     return [];
@@ -247,7 +254,7 @@ export class GatheringPasses {
   #searchesFor(
     state: GatheredState,
     { tasks, stopsNothing = false, behindSinceMs = Infinity }: Contender,
-    { queues, ...outlook }: Outlook & { readonly queues: GatheringQueues },
+    { queues, ...outlook }: Outlook & { readonly queues: AccumulationQueues },
   ): readonly Search[] {
     const { group } = tasks[0];
     const sinceMs = Math.max(
@@ -278,8 +285,15 @@ export class GatheringPasses {
     });
   }
 
-  /** Gathers in the pool that has room soonest, or the first of equals. Returns false if none suits. */
-  async #tryToGather(pass: Pass, next: Contender, searches: readonly Search[]): Promise<boolean> {
+  /**
+   * Accumulates in the pool that has room soonest, or the first of equals. Returns false if none
+   * suits.
+   */
+  async #tryToAccumulate(
+    pass: Pass,
+    next: Contender,
+    searches: readonly Search[],
+  ): Promise<boolean> {
     const { group } = next.tasks[0];
     const narrowed: Search[] = [];
     for (const search of searches) {
@@ -321,7 +335,7 @@ export class GatheringPasses {
     for (const [key, { untilMs }] of this.#avoided) if (untilMs <= nowMs) this.#avoided.delete(key);
     const awaitsDemand = this.#tools.pace.awaitsDemand();
     const served = new Set([
-      ...workloads.gathering().map(({ key }) => key),
+      ...workloads.accumulating().map(({ key }) => key),
       ...holds.requests().map(({ jobKey }) => jobKey),
     ]);
     const searches = this.#searches;
@@ -332,7 +346,7 @@ export class GatheringPasses {
       ({ tasks: [{ group }] }) => !served.has(group.jobKey) && !scheduler.nextInLine.delays(group),
     );
     const due = unserved.filter(({ tasks: [{ group, sinceMs }], tasks }) => {
-      if (nowMs - sinceMs < GATHER_AFTER_MS) return false;
+      if (nowMs - sinceMs < ACCUMULATE_AFTER_MS) return false;
       // Until the frameworks have told a new leader their demand, the shares of others seem too large.
       if (group.tier === 'preemptible' && awaitsDemand) return false;
       const last = searches.get(group.jobKey);
@@ -346,8 +360,8 @@ export class GatheringPasses {
   }
 
   /**
-   * Returns how many instances to gather room for: as many as fit in the unused part of the role's
-   * entitlement, and at least one.
+   * Returns how many instances to accumulate room for: as many as fit in the unused part of the
+   * role's entitlement, and at least one.
    */
   #count(tasks: Contender['tasks'], pool: Scope): number {
     if (tasks.length === 1) return 1;
@@ -378,7 +392,7 @@ export class GatheringPasses {
     if (!asked || (await scheduler.admittedCount(asked, tasks, 0)) < places.agents.length) return;
     const burst = search.record?.();
     const startsByMs = Math.ceil((places.freeAtMs + START_MARGIN_MS) / 1000) * 1000;
-    const gathering: Gathering = {
+    const gathering: StoredAccumulation = {
       phase: 'Gathering',
       ...recordPlaces(tasks, places.agents),
       baseline: formatResources(sumOf(held)),
@@ -387,20 +401,20 @@ export class GatheringPasses {
       ...(Number.isFinite(startsByMs) && { startsBy: isoTime(startsByMs) }),
     };
     for (const { workload: other } of places.displaced)
-      await holds.gathered.save(workloads.get(other.key) ?? other, { gathering: undefined });
+      await holds.accumulated.save(workloads.get(other.key) ?? other, { gathering: undefined });
     const workload = workloads.get(group.jobKey) ?? asked;
-    await holds.gathered.save(workload, { gathering, ...(burst && { burst }) });
-    recorder.event(workload.object, 'Normal', 'GatheringRoom', describeGathering(gathering));
+    await holds.accumulated.save(workload, { gathering, ...(burst && { burst }) });
+    recorder.event(workload.object, 'Normal', 'GatheringRoom', describeAccumulation(gathering));
   }
 }
 
 /**
- * Whether a job should gather room, although gathered room stays idle. A job is *starving* if
- * smaller tasks start ahead of it. `freeAtMs` is the time at which enough room will be free.
- * - If that time is unknown, only a starving job gathers.
- * - If that time is known, any job gathers, and its status can then show a start time.
+ * Whether a job should accumulate room, although accumulated room stays idle. A job is *starving*
+ * if smaller tasks start ahead of it. `freeAtMs` is the time at which enough room will be free.
+ * - If that time is unknown, only a starving job accumulates.
+ * - If that time is known, any job accumulates, and its status can then show a start time.
  * - Exception: a job that also waits for quota must be starving and get room within `PROGRESS_MS`.
- * - Work that follows a burst always gathers, because it leaves no room idle.
+ * - Work that follows a burst always accumulates, because it leaves no room idle.
  */
 function isWorthIt(
   { freeAtMs, awaitsQuota }: Choice,

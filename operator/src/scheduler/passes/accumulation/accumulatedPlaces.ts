@@ -2,15 +2,15 @@ import type { AgentId, OfferId } from '../../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { poolOf } from '../../../../../common/model/pools.ts';
 import { fits, min, type Resources, sumOf } from '../../../../../common/model/resources.ts';
-import { inRounds } from '../../../placement/gathering/inRounds.ts';
+import { inRounds } from '../../../placement/accumulation/inRounds.ts';
 import { obstacleOn } from '../../../placement/preemption/agentObstacle.ts';
 import { delayOn } from '../../../placement/preemption/delay.ts';
 import type { Forecast, Placed } from '../../../placement/preemption/forecast.ts';
-import type { Gatherer } from '../../holds/gatheredHolds.ts';
+import type { Accumulation } from '../../holds/accumulatedHolds.ts';
 import type { HoldRequest } from '../../holds/holdBook.ts';
 import type { Handovers } from '../handovers.ts';
 
-/** The room that is gathered for one instance on one agent, after a pass has checked it. */
+/** The room that is accumulated for one instance on one agent, after a pass has checked it. */
 export interface JudgedPlace {
   readonly hold: HoldRequest;
   /** The instance's group, or undefined if the instance is not pending. */
@@ -26,13 +26,13 @@ export interface JudgedPlace {
    * member of a gang that has started.
    */
   readonly isIdle?: boolean;
-  /** The instance in the forecast, unless the place is in `JudgedGatherer.open`. */
+  /** The instance in the forecast, unless the place is in `JudgedAccumulation.open`. */
   readonly placed?: Placed;
   /** The offers that still have a part of the room. */
   readonly rescind?: readonly OfferId[];
 }
 
-export interface JudgedGatherer extends Omit<Gatherer, 'places'> {
+export interface JudgedAccumulation extends Omit<Accumulation, 'places'> {
   /** What the first instance needs. If no instance is pending, `status.gathering` gives the size. */
   readonly group: TaskGroup;
   readonly places: readonly JudgedPlace[];
@@ -47,38 +47,41 @@ export interface JudgedGatherer extends Omit<Gatherer, 'places'> {
 }
 
 /**
- * Adds gathered room to the forecast of a pass. An instance with enough room counts as a running
- * task. The room of the other instances (`JudgedGatherer.open`) appears free, except during a call
- * of `beside`. If that room appeared occupied, two gathering workloads could block each other.
+ * Adds accumulated room to the forecast of a pass. An instance with enough room counts as a running
+ * task. The room of the other instances (`JudgedAccumulation.open`) appears free, except during a
+ * call of `beside`. If that room appeared occupied, two accumulating workloads could block each
+ * other.
  */
-export class GatheredPlaces {
-  readonly gatherers: readonly JudgedGatherer[];
+export class AccumulatedPlaces {
+  readonly accumulations: readonly JudgedAccumulation[];
   readonly #forecast: Forecast;
   readonly #handovers: Handovers;
 
   constructor(
     { forecast, handovers }: { readonly forecast: Forecast; readonly handovers: Handovers },
-    gatherers: readonly Gatherer[],
-    standIn: (gatherer: Gatherer) => TaskGroup,
+    accumulations: readonly Accumulation[],
+    standIn: (accumulation: Accumulation) => TaskGroup,
   ) {
     this.#forecast = forecast;
     this.#handovers = handovers;
-    this.gatherers = gatherers.map((gatherer) => this.#judge(gatherer, standIn(gatherer)));
+    this.accumulations = accumulations.map((accumulation) =>
+      this.#judge(accumulation, standIn(accumulation)),
+    );
   }
 
-  of(jobKey: string): JudgedGatherer | undefined {
-    return this.gatherers.find(({ workload }) => workload.key === jobKey);
+  of(jobKey: string): JudgedAccumulation | undefined {
+    return this.accumulations.find(({ workload }) => workload.key === jobKey);
   }
 
   /**
-   * Marks the room that these workloads are still gathering as occupied, calls `decide`, and
+   * Marks the room that these workloads are still accumulating as occupied, calls `decide`, and
    * removes the marks. So `decide` cannot give that room to other work. For a burst, that includes the room
-   * that victims would leave. `held` is the room that has been gathered so far.
+   * that victims would leave. `held` is the room that has been accumulated so far.
    */
-  beside<T>(gatherers: readonly JudgedGatherer[], decide: (held: Resources) => T): T {
+  beside<T>(accumulations: readonly JudgedAccumulation[], decide: (held: Resources) => T): T {
     const forecast = this.#forecast;
     const held: Resources[] = [];
-    const placed = gatherers.flatMap(({ group: first, open }) =>
+    const placed = accumulations.flatMap(({ group: first, open }) =>
       open.flatMap(({ hold, group = first }) => {
         const agent = forecast.agents.get(hold.agent);
         if (agent === undefined) return [];
@@ -96,7 +99,7 @@ export class GatheredPlaces {
 
   /** Returns the offers that would keep some members of a gang from starting with the others. */
   offersInTheWay(): readonly OfferId[] {
-    const starting = this.gatherers.filter(
+    const starting = this.accumulations.filter(
       ({ group, open, places }) => group.gang && open.length < places.length,
     );
     return [
@@ -108,7 +111,7 @@ export class GatheredPlaces {
   takenOn(agents: ReadonlySet<AgentId>): readonly HoldRequest[] {
     const forecast = this.#forecast;
     const [placed, taken]: [Placed[], HoldRequest[]] = [[], []];
-    for (const { hold, group, isIdle } of this.gatherers.flatMap(({ open }) => open)) {
+    for (const { hold, group, isIdle } of this.accumulations.flatMap(({ open }) => open)) {
       const agent = forecast.agents.get(hold.agent);
       if (!isIdle || !group || !agent || !agents.has(agent.id)) continue;
       if (fits(group.resources, forecast.hostFor(agent, group).resources))
@@ -119,8 +122,8 @@ export class GatheredPlaces {
     return taken;
   }
 
-  #judge(gatherer: Gatherer, standIn: TaskGroup): JudgedGatherer {
-    const { workload, places: holds } = gatherer;
+  #judge(accumulation: Accumulation, standIn: TaskGroup): JudgedAccumulation {
+    const { workload, places: holds } = accumulation;
     const forecast = this.#forecast;
     const groups = new Map(workload.pending.map(({ task }) => [task.instance, task.group]));
     const members = forecast.stayingOf(workload.uid).length;
@@ -130,7 +133,7 @@ export class GatheredPlaces {
     // Otherwise the running members would be evicted for nothing. Quota limits still apply.
     const isHalfStarted =
       hasStarted &&
-      gatherer.record.phase === 'Starting' &&
+      accumulation.record.phase === 'Starting' &&
       members < (workload.gang?.minCount ?? 0);
     const expected = new Set(
       workload.pending.flatMap(({ task }) => (task.isExpected ? task.instance : [])),
@@ -178,7 +181,7 @@ export class GatheredPlaces {
     for (const task of placed)
       if (isEntered) this.#handovers.add(task, []);
       else forecast.unplace(task);
-    return { ...gatherer, group, pool, places, open: isEntered ? short : places };
+    return { ...accumulation, group, pool, places, open: isEntered ? short : places };
   }
 }
 

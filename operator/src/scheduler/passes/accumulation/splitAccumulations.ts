@@ -1,7 +1,7 @@
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { fits } from '../../../../../common/model/resources.ts';
 import { parseTime } from '../../../../../common/model/timestamps.ts';
-import { mayUseGathered } from '../../../placement/gathering/rules.ts';
+import { mayUseAccumulated } from '../../../placement/accumulation/rules.ts';
 import type { RescindableOffer } from '../../../placement/preemption/forecast.ts';
 import { Rights } from '../../../placement/preemption/rights.ts';
 import type { Terms } from '../../../placement/preemption/terms.ts';
@@ -10,55 +10,61 @@ import { timeOf } from '../../../tasks/podTimes.ts';
 import { goneByMs } from '../../goneByMs.ts';
 import type { Workload } from '../../workload.ts';
 import type { GatheredState, PreemptionSources } from '../gatherPreemption.ts';
-import type { JudgedGatherer } from './gatheredPlaces.ts';
+import type { JudgedAccumulation } from './accumulatedPlaces.ts';
 
 /**
- * Decides whose gathered room the task group may use. Each workload that is still gathering goes
- * into one list: `usable` if the group may use its room, and `kept` otherwise. The lists may
+ * Decides whose accumulated room the task group may use. Each workload that is still accumulating
+ * goes into one list: `usable` if the group may use its room, and `kept` otherwise. The lists may
  * change at `changesAtMs`.
  */
-export function splitGatherers(
+export function splitAccumulations(
   { workloads, clock }: Pick<PreemptionSources, 'workloads' | 'clock'>,
   state: GatheredState,
   group: TaskGroup,
   terms: Terms = {},
-): Record<'usable' | 'kept', readonly JudgedGatherer[]> & { readonly changesAtMs: number } {
-  const gatherers = state.gathered.gatherers.filter(({ open }) => open.length > 0);
-  const own = gatherers.length === 0 ? undefined : workloads.get(group.jobKey);
+): Record<'usable' | 'kept', readonly JudgedAccumulation[]> & { readonly changesAtMs: number } {
+  const accumulations = state.accumulated.accumulations.filter(({ open }) => open.length > 0);
+  const own = accumulations.length === 0 ? undefined : workloads.get(group.jobKey);
   const isRunningGang =
     own?.gang !== undefined && state.forecast.stayingOf(group.jobUid).length > 0;
   const mustStayUp =
     own !== undefined && !group.offer?.isGuess && (own.deadlineMs === undefined || isRunningGang);
   let rights: Rights | undefined;
-  const awaitsOtherRoom = (gatherer: TaskGroup): boolean =>
+  const awaitsOtherRoom = (accumulating: TaskGroup): boolean =>
     !isRunningGang &&
-    state.forecast.bursts.keepsRoomFor(gatherer) &&
-    !(rights ??= new Rights(state, group, terms)).hasWaitedFor(gatherer.role);
+    state.forecast.bursts.keepsRoomFor(accumulating) &&
+    !(rights ??= new Rights(state, group, terms)).hasWaitedFor(accumulating.role);
   // A gang that runs fails without its late members. So a framework first answers an offer that fits.
   const fitsOwn = ({ framework, resources }: RescindableOffer): boolean =>
     framework === group.offer?.framework && fits(group.resources, resources);
-  const awaitsAnswer = ({ open }: JudgedGatherer): boolean =>
+  const awaitsAnswer = ({ open }: JudgedAccumulation): boolean =>
     open.some(({ isIdle }) => isIdle) && state.forecast.offers().some(fitsOwn);
   let goneMs: number | undefined;
-  const mayUse = ({ workload, record, pool, open, group: gatherer }: JudgedGatherer): boolean =>
+  const mayUse = ({
+    workload,
+    record,
+    pool,
+    open,
+    group: accumulating,
+  }: JudgedAccumulation): boolean =>
     workload.key === group.jobKey ||
-    mayUseGathered({
+    mayUseAccumulated({
       state,
       group,
-      gatherer,
+      accumulating,
       pool,
       // Age takes no room from a running task, and so none from the late part of a gang that runs.
       isEstablished:
         mustStayUp &&
         !open.some(({ isIdle }) => isIdle) &&
         hasRunWholeSince(own, parseTime(record.since)),
-      awaitsOtherRoom: awaitsOtherRoom(gatherer),
+      awaitsOtherRoom: awaitsOtherRoom(accumulating),
       startsByMs: timeOf(record.startsBy),
       goneByMs: () => (goneMs ??= goneByMs(own, clock.nowMs())),
     });
-  state.forecast.visits += gatherers.length;
-  const { usable = [], kept = [] } = Object.groupBy(gatherers, (gatherer) =>
-    mayUse(gatherer) && !awaitsAnswer(gatherer) ? 'usable' : 'kept',
+  state.forecast.visits += accumulations.length;
+  const { usable = [], kept = [] } = Object.groupBy(accumulations, (accumulating) =>
+    mayUse(accumulating) && !awaitsAnswer(accumulating) ? 'usable' : 'kept',
   );
   return { usable, kept, changesAtMs: rights?.changesAtMs ?? Number.POSITIVE_INFINITY };
 }

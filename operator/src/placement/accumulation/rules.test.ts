@@ -48,29 +48,99 @@ const running = (role: string, count = 2) => several(role, count, 3, 'A', { role
 const SERVICE = { jobKey: serviceKey('s') };
 const NO_SHARES = { input: { hasReclaim: false, hasGuarantees: false } };
 
-// The gatherer has a high priority, so its role's share would cover it, and no reclaim would take it.
-// biome-ignore format: a table
-test.each<Partial<ClusterSetting> & { when: string; group?: Partial<TaskGroup>; gatherer?: Partial<TaskGroup>; goesFirst: boolean }>([
+// The accumulating workload has a high priority, so its role's share would cover it, and no reclaim
+// would take it. biome-ignore format: a table
+test.each<
+  Partial<ClusterSetting> & {
+    when: string;
+    group?: Partial<TaskGroup>;
+    accumulating?: Partial<TaskGroup>;
+    goesFirst: boolean;
+  }
+>([
   { when: "the gatherer's role borrows a limit that both share", goesFirst: true },
-  { when: 'it borrows capacity instead', roles: [ORG], tasks: running('org/b', 4), goesFirst: true },
-  { when: 'it borrows capacity, but the gatherer is owed a GPU', agents: [{ ...A, total: { ...A.total, gpus: 2000 } }], roles: [ORG], tasks: running('org/b', 4), gatherer: { resources: { cpus: 1000, gpus: 1000 } }, goesFirst: false },
-  { when: 'a third role borrows that limit', tasks: [...running('org/c'), task('b', 1, 'A', { role: 'org/b' })], goesFirst: false },
-  { when: 'the gatherer is outside that limit', roles: [FAIR, SHARED_LIMIT], tasks: [...running('org/c'), ...running('batch', 3)], gatherer: { role: rolePath('batch') }, goesFirst: false },
-  { when: 'the gatherer is production', gatherer: FIXED, goesFirst: false },
+  {
+    when: 'it borrows capacity instead',
+    roles: [ORG],
+    tasks: running('org/b', 4),
+    goesFirst: true,
+  },
+  {
+    when: 'it borrows capacity, but the gatherer is owed a GPU',
+    agents: [{ ...A, total: { ...A.total, gpus: 2000 } }],
+    roles: [ORG],
+    tasks: running('org/b', 4),
+    accumulating: { resources: { cpus: 1000, gpus: 1000 } },
+    goesFirst: false,
+  },
+  {
+    when: 'a third role borrows that limit',
+    tasks: [...running('org/c'), task('b', 1, 'A', { role: 'org/b' })],
+    goesFirst: false,
+  },
+  {
+    when: 'the gatherer is outside that limit',
+    roles: [FAIR, SHARED_LIMIT],
+    tasks: [...running('org/c'), ...running('batch', 3)],
+    accumulating: { role: rolePath('batch') },
+    goesFirst: false,
+  },
+  { when: 'the gatherer is production', accumulating: FIXED, goesFirst: false },
   { when: 'the gatherer is served first', ...SERVED_FIRST, goesFirst: false },
   { when: 'reclaim is off', ...NO_SHARES, goesFirst: false },
   { when: 'it is production itself', ...NO_SHARES, group: FIXED, goesFirst: true },
-  { when: 'it is production that only reclaims', ...NO_SHARES, group: { ...FIXED, onlyReclaims: true }, goesFirst: false },
-  { when: "that is in the gatherer's role", ...NO_SHARES, group: { ...FIXED, onlyReclaims: true, role: rolePath('org/b') }, goesFirst: false },
-  { when: 'it is an essential task of a lower priority there', group: { ...SERVICE, role: rolePath('org/b') }, goesFirst: false },
-  { when: "only it fits into their role's guarantee", roles: [guaranteed('org/a', 3)], gatherer: { role: rolePath('org/a'), resources: { cpus: 6000 } }, goesFirst: false },
-  { when: 'it is essential, but in another role', ...NO_SHARES, group: { ...SERVICE, priority: 1 }, goesFirst: false },
-  { when: "the gatherer's role shares no more than its own limit", group: { role: rolePath('org/b') }, tasks: [...running('org/b', 1), task('r', 3, 'A', { role: 'org/b', tier: 'revocable' })], goesFirst: false },
-])('a task goes before a gatherer if $when: $goesFirst', ({ group: more, gatherer: other, goesFirst, ...cluster }) => {
-  const [group, gatherer] = [groupOf('org/a', 3, more), groupOf('org/b', 1, { priority: 1, ...other })];
-  const state = sharedState({ agents: [A], tasks: running('org/b'), roles: [SHARED_LIMIT], ...cluster }, [[group, 1], [gatherer, 1]]);
-  expect(precedes({ state, group, gatherer, pool: 'default' })).toBe(goesFirst);
-});
+  {
+    when: 'it is production that only reclaims',
+    ...NO_SHARES,
+    group: { ...FIXED, onlyReclaims: true },
+    goesFirst: false,
+  },
+  {
+    when: "that is in the gatherer's role",
+    ...NO_SHARES,
+    group: { ...FIXED, onlyReclaims: true, role: rolePath('org/b') },
+    goesFirst: false,
+  },
+  {
+    when: 'it is an essential task of a lower priority there',
+    group: { ...SERVICE, role: rolePath('org/b') },
+    goesFirst: false,
+  },
+  {
+    when: "only it fits into their role's guarantee",
+    roles: [guaranteed('org/a', 3)],
+    accumulating: { role: rolePath('org/a'), resources: { cpus: 6000 } },
+    goesFirst: false,
+  },
+  {
+    when: 'it is essential, but in another role',
+    ...NO_SHARES,
+    group: { ...SERVICE, priority: 1 },
+    goesFirst: false,
+  },
+  {
+    when: "the gatherer's role shares no more than its own limit",
+    group: { role: rolePath('org/b') },
+    tasks: [...running('org/b', 1), task('r', 3, 'A', { role: 'org/b', tier: 'revocable' })],
+    goesFirst: false,
+  },
+])(
+  'a task goes before a gatherer if $when: $goesFirst',
+  ({ group: more, accumulating: other, goesFirst, ...cluster }) => {
+    const [group, accumulating] = [
+      groupOf('org/a', 3, more),
+      groupOf('org/b', 1, { priority: 1, ...other }),
+    ];
+    const state = sharedState(
+      { agents: [A], tasks: running('org/b'), roles: [SHARED_LIMIT], ...cluster },
+      [
+        [group, 1],
+        [accumulating, 1],
+      ],
+    );
+    expect(precedes({ state, group, accumulating, pool: 'default' })).toBe(goesFirst);
+  },
+);
 
 const gangOf = (part: string, count: number, cpus: number) => ({
   gang: {
@@ -110,8 +180,8 @@ test.each<Partial<ClusterSetting> & { when: string; held?: Partial<TaskGroup>; r
   { when: 'the rival can use only another node', agents: [A, cpuAgent('B', 1)], rival: { ...withRules({ nodeSelector: { hostname: 'B' } }), resources: { cpus: 1000 } }, is: false },
   { when: 'the rival is owed capacity only in another pool', agents: POOLS, tasks: [...running('batch'), task('own', 6, 'A', OWN)], is: false },
 ])('room for a task of 3 CPUs is gathered in vain if $when: $is', ({ held, rival: more, is, ...cluster }) => {
-  const [gatherer, rival] = [groupOf('batch', 3, { jobUid: 'new', ...held }), groupOf('web', 3, more)];
-  const state = sharedState({ agents: [A], tasks: running('batch'), ...cluster }, [[gatherer, 1], [groupOf('web', 3), 4]]);
-  const instance = state.forecast.place(gatherer, cluster.agents?.[0] ?? A);
+  const [accumulating, rival] = [groupOf('batch', 3, { jobUid: 'new', ...held }), groupOf('web', 3, more)];
+  const state = sharedState({ agents: [A], tasks: running('batch'), ...cluster }, [[accumulating, 1], [groupOf('web', 3), 4]]);
+  const instance = state.forecast.place(accumulating, cluster.agents?.[0] ?? A);
   expect(wouldBeReclaimed(state, instance, { groups: () => [rival], canRun: () => true }, () => [])).toBe(is);
 });

@@ -17,8 +17,11 @@ export type Scope = string | undefined;
 /** Maximum number of workloads in a `Lineup`. */
 const MAX_LINEUP = 64;
 
-/** The order in which the waiting groups of one pass may gather room. Each pool has its own queue. */
-export class GatheringQueues {
+/**
+ * The order in which the waiting groups of one pass may accumulate room. Each pool has its own
+ * queue.
+ */
+export class AccumulationQueues {
   /** The first task of each waiting group. */
   readonly heads: readonly PendingTask[];
   readonly #pass: Pass;
@@ -35,7 +38,7 @@ export class GatheringQueues {
     this.heads = this.#contenders.map(({ tasks }) => tasks[0]);
   }
 
-  /** Returns the pools in which a group may gather, in the order in which it tries them. */
+  /** Returns the pools in which a group may accumulate, in the order in which it tries them. */
   readonly scopesOf = memoize((group: TaskGroup): readonly Scope[] => {
     const state = this.#pass.state();
     const { pools } = state.forecast;
@@ -51,10 +54,10 @@ export class GatheringQueues {
   /** Sorts the groups that have the same first pool by their order in that pool. */
   inOrder(contenders: readonly Contender[]): readonly Contender[] {
     const state = this.#pass.state();
-    const sorted = contenders.toSorted(byGatheringOrder(state, undefined, this.#users));
+    const sorted = contenders.toSorted(byAccumulationOrder(state, undefined, this.#users));
     const queues = Map.groupBy(sorted, ({ tasks }) => this.scopesOf(tasks[0].group)[0]);
     return [...queues].flatMap(([pool, queue]) =>
-      pool === undefined ? queue : queue.sort(byGatheringOrder(state, pool, this.#users)),
+      pool === undefined ? queue : queue.sort(byAccumulationOrder(state, pool, this.#users)),
     );
   }
 
@@ -64,22 +67,27 @@ export class GatheringQueues {
     return this.#firsts.get(pool) === group;
   }
 
-  /** Returns a lineup for the oldest gatherer of each pool that runs no task and has a start time. */
+  /**
+   * Returns a lineup for the oldest accumulating workload of each pool that runs no task and has a
+   * start time.
+   */
   lineups(): readonly Lineup[] {
-    const [{ gathered, forecast, order }, shares] = [this.#pass.state(), this.#shares];
+    const [{ accumulated, forecast, order }, shares] = [this.#pass.state(), this.#shares];
     const users = this.#users;
-    const timed = gathered.gatherers.filter(
+    const timed = accumulated.accumulations.filter(
       ({ record, workload }) =>
         record.startsBy && !workload.framework && forecast.stayingOf(workload.uid).length === 0,
     );
-    const oldest = new Map(timed.toReversed().map((gatherer) => [gatherer.pool, gatherer]));
+    const oldest = new Map(
+      timed.toReversed().map((accumulation) => [accumulation.pool, accumulation]),
+    );
     return Array.from(oldest, ([pool, { workload, places }]) => {
       const members = places
         .flatMap(({ hold }) => forecast.tasksOn(hold.agent))
         .filter((task) => order.standingOf(task).gang);
       const scope = forecast.pools.length < 2 ? undefined : pool;
       return {
-        gatherer: workload.key,
+        accumulating: workload.key,
         gangs: new Set(members.map(({ jobUid }) => jobUid)),
         waiting: [...this.#lineIn(scope)].filter(({ group }) => group.jobKey !== workload.key),
         byUser: (left, right) => users.compare(left, right),
@@ -95,9 +103,11 @@ export class GatheringQueues {
       (pool === undefined || this.scopesOf(group).some((scope) => (scope ?? pool) === pool)) &&
       this.#shares.runnable(group, tasks.length) > 0;
     let count = 0;
-    for (const contender of this.#contenders.toSorted(byGatheringOrder(state, pool, this.#users))) {
+    for (const contender of this.#contenders.toSorted(
+      byAccumulationOrder(state, pool, this.#users),
+    )) {
       const [task] = contender.tasks;
-      // A framework is no job that has yet to start. It gathers room only if it is overtaken.
+      // A framework is no job that has yet to start. It accumulates room only if it is overtaken.
       if (task.group.offer || !mayUse(contender)) continue;
       if (++count > MAX_LINEUP || state.forecast.stayingOf(task.group.jobUid).length > 0) return;
       yield task;
@@ -106,7 +116,7 @@ export class GatheringQueues {
 }
 
 /** Orders by tier, then the groups that are served first, then by the share of the role, then by priority, essential tasks, user and waiting time. */
-function byGatheringOrder({ order, forecast }: GatheredState, pool: Scope, users: UserShares) {
+function byAccumulationOrder({ order, forecast }: GatheredState, pool: Scope, users: UserShares) {
   const rankOf = memoize((group: TaskGroup) => forecast.rankOf(group));
   return ({ tasks: [left] }: Contender, { tasks: [right] }: Contender): number =>
     TIER_RANK[right.group.tier] - TIER_RANK[left.group.tier] ||

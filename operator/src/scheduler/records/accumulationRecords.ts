@@ -6,15 +6,15 @@ import { memoize } from '../../../../common/model/memo.ts';
 import { equal } from '../../../../common/model/resources.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { shortList } from '../../capacity/rolePermissions.ts';
-import type { Gathering } from '../workload.ts';
+import type { StoredAccumulation } from '../workload.ts';
 
-/** The agent on which room is gathered for one instance. */
-export interface Place extends Pick<Gathering['places'][number], 'part' | 'resources'> {
+/** The agent on which room is accumulated for one instance. */
+export interface Place extends Pick<StoredAccumulation['places'][number], 'part' | 'resources'> {
   readonly agent: AgentId;
   readonly instance: number;
 }
 
-export const placesOf = memoize((gathering: Gathering): readonly Place[] =>
+export const placesOf = memoize((gathering: StoredAccumulation): readonly Place[] =>
   gathering.places.flatMap(({ agent, instances, ...size }) =>
     Array.from(decodeIndexRanges(instances), (instance) => ({
       agent: agentId(agent),
@@ -24,7 +24,7 @@ export const placesOf = memoize((gathering: Gathering): readonly Place[] =>
   ),
 );
 
-export const encodePlaces = (places: readonly Place[]): Gathering['places'] =>
+export const encodePlaces = (places: readonly Place[]): StoredAccumulation['places'] =>
   Array.from(
     Map.groupBy(places, ({ agent, part, resources }) =>
       stableJson([agent, part ?? '', resources ?? {}]),
@@ -39,7 +39,7 @@ export const encodePlaces = (places: readonly Place[]): Gathering['places'] =>
 export function recordPlaces(
   tasks: readonly PendingTask[],
   agents: readonly { readonly id: AgentId }[],
-): Pick<Gathering, 'places' | 'resources'> {
+): Pick<StoredAccumulation, 'places' | 'resources'> {
   const usual = tasks[0]?.group.resources ?? {};
   const places = agents.map(({ id }, at): Place => {
     const { instance, group } = tasks[at] as PendingTask;
@@ -55,8 +55,8 @@ export function recordPlaces(
 
 const MAX_NAMED_AGENTS = 3;
 
-/** Describes the gathered room, for pending reports and events. */
-export function describeGathering({ phase, places, startsBy }: Gathering): string {
+/** Describes the accumulated room, for pending reports and events. */
+export function describeAccumulation({ phase, places, startsBy }: StoredAccumulation): string {
   const all = [...new Set(places.map(({ agent }) => agent))];
   const agents = shortList(all, MAX_NAMED_AGENTS) + (all.length > MAX_NAMED_AGENTS ? ' nodes' : '');
   if (phase === 'Starting') return `capacity for the gang is reserved on ${agents}`;
