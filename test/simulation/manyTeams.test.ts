@@ -56,7 +56,7 @@ test.each([
 test.each([
   ['derives the policy of no other role', 'capacity/roleTable.ts sharingOf', 3.3],
   ['does not sum the guarantees for the allocator', 'allocator/unmetGuarantees.ts', 3.3],
-  ['sums the claims of no other Reservation', 'reservations/claimedRoom.ts', 3.5],
+  ['sums the claims of no other Reservation', 'reservations/chargedRoom.ts', 3.5],
   ['asks no other Reservation what it lacks', 'reservations/decideWant.ts decideWant', 3.3],
   ['does not build the role table again', 'capacity/roleTable.ts', 3.8],
   ['parses the amounts of no other object', 'schema/quantity.ts parseAmounts', 3.3],

@@ -21,7 +21,8 @@ export type LeaseRole =
  * raises the counter at every reading. An odd counter means that the holder reaches the operator.
  *
  * Guarantees: an actuator that cannot write the counter still acts, unless another one renews it.
- * Does not: prevent that two actuators which claim the lease at the same instant act for one reading.
+ * Does not: prevent that two actuators which take the lease at the same instant act for one
+ * reading.
  */
 export class NodeLease {
   readonly #files: CgroupFiles;
@@ -35,7 +36,7 @@ export class NodeLease {
     this.#files = files;
   }
 
-  /** Claims or renews the lease. An actuator with the operator displaces a holder without it. */
+  /** Acquires or renews the lease. An actuator with the operator displaces a holder without it. */
   renew(path: string, nowMs: number, hasOperator: boolean): LeaseRole {
     this.#path = path;
     const found = this.#read(path);

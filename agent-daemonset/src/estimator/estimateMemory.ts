@@ -197,19 +197,19 @@ function decideTarget(
 ): { readonly bytes: number; readonly limitedBy: 'slack' | 'machine' } {
   const withMargin = (bytes: number): number => percentOf(bytes, 100 + config.marginPercent);
   let slack = 0;
-  let claims = shares.freeBytes + percentOf(reading.totalBytes, config.reservePercent);
+  let keptBytes = shares.freeBytes + percentOf(reading.totalBytes, config.reservePercent);
   for (const { uid, ownsBytes, keepsBytes } of shares.owners) {
     // A Pod whose peak usage is unknown lends nothing.
     const peakBytes = reading.pods.get(uid)?.peakBytes ?? ownsBytes;
     const keeps = Math.min(ownsBytes, withMargin(Math.max(peakBytes, keepsBytes)));
     slack += ownsBytes - keeps;
-    claims += Math.max(0, keeps - heldBy(reading, uid));
+    keptBytes += Math.max(0, keeps - heldBy(reading, uid));
   }
   const room = Math.max(
     withMargin(quantileOf(rises, config.risePermille) * MIB),
     percentOf(reading.totalBytes, config.roomPercent),
   );
-  const machine = leftBytes - claims;
+  const machine = leftBytes - keptBytes;
   return slack <= machine
     ? { bytes: Math.max(0, slack - room), limitedBy: 'slack' }
     : { bytes: Math.max(0, machine - room), limitedBy: 'machine' };

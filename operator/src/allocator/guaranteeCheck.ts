@@ -16,7 +16,10 @@ export interface ClusterRoom {
   readonly tainted?: { readonly free: Resources; readonly excess: Resources } | undefined;
   /** True if the room is for a preemptible task, which may borrow the guarantees that are lent. */
   readonly isPreemptible?: boolean;
-  /** The pools in which the task may run. The cluster's guarantees never block a claim there. */
+  /**
+   * The pools in which the task may run. The cluster's guarantees never block what is guaranteed
+   * there.
+   */
   readonly pools?: readonly RoleConsumption[];
 }
 
@@ -46,11 +49,11 @@ export function blockingGuarantee(
   for (const resource of Object.keys(extra).toSorted(comparePaths)) {
     if (!resourceNames.has(resource)) continue;
     const amount = amountOf(extra, resource);
-    const { claim, unmet, holder, belowLimit } = standingOf(room, role, resource);
-    if (amount <= claim || holder === undefined) continue;
-    const isClaimedIn = (consumption: RoleConsumption): boolean =>
-      amount <= standingOf({ ...room, consumption }, role, resource).claim;
-    if (room.pools?.some(isClaimedIn) === true) continue;
+    const { guaranteeRoom, unmet, holder, belowLimit } = standingOf(room, role, resource);
+    if (amount <= guaranteeRoom || holder === undefined) continue;
+    const isGuaranteedIn = (consumption: RoleConsumption): boolean =>
+      amount <= standingOf({ ...room, consumption }, role, resource).guaranteeRoom;
+    if (room.pools?.some(isGuaranteedIn) === true) continue;
     if (belowLimit !== undefined && amount > belowLimit.room)
       return { role: belowLimit.holder, resource, limitOf: belowLimit.limitOf };
     if (unmet > 0 && amount > leftIn(backing, room, resource, unmet))
@@ -60,8 +63,8 @@ export function blockingGuarantee(
 }
 
 /** Returns the amount that the role's own guarantee or an ancestor's still covers. */
-export const claimOf = (room: ClusterRoom, role: RolePath, resource: string): number =>
-  standingOf(room, role, resource).claim;
+export const guaranteeRoomOf = (room: ClusterRoom, role: RolePath, resource: string): number =>
+  standingOf(room, role, resource).guaranteeRoom;
 
 /** Returns how much of a resource is free in a group of agents and not kept for `unmet`. */
 function leftIn(backing: Backing, room: ClusterRoom, resource: string, unmet: number): number {
@@ -75,7 +78,7 @@ function leftIn(backing: Backing, room: ClusterRoom, resource: string, unmet: nu
 /** What guarantees mean for one role and one resource, on any agent. */
 interface Standing {
   /** The amount that the role's own guarantee or an ancestor's still covers. */
-  claim: number;
+  guaranteeRoom: number;
   /** The amount that is kept for other roles' guarantees, and the role with the largest of them. */
   unmet: number;
   holder?: RolePath;
@@ -118,9 +121,9 @@ function standingOf(
 /** Walks from the role to the top, and adds the unmet guarantees that branch off at each level. */
 function readStanding(kept: KeptGuarantees, role: RolePath, isPreemptible: boolean): Standing {
   const figures = kept.unmet;
-  const standing: Standing = { claim: 0, unmet: 0 };
-  // A claim leaves the siblings all of their guarantees, lent or not.
-  let [ofSiblings, claimRoom] = [0, Number.POSITIVE_INFINITY];
+  const standing: Standing = { guaranteeRoom: 0, unmet: 0 };
+  // The guarantee room leaves the siblings all of their guarantees, lent or not.
+  let [ofSiblings, limitRoom] = [0, Number.POSITIVE_INFINITY];
   let room = Number.POSITIVE_INFINITY;
   let largest = 0;
   let below: string | undefined;
@@ -136,9 +139,9 @@ function readStanding(kept: KeptGuarantees, role: RolePath, isPreemptible: boole
     }
     if (path === undefined) break;
     const { unmet, holder } = standing;
-    const claim = Math.min(figures.guaranteeLeft(path) - ofSiblings, claimRoom);
-    standing.claim = Math.max(standing.claim, claim);
-    claimRoom = Math.min(claimRoom, figures.limitLeft(path) - ofSiblings);
+    const guaranteeRoom = Math.min(figures.guaranteeLeft(path) - ofSiblings, limitRoom);
+    standing.guaranteeRoom = Math.max(standing.guaranteeRoom, guaranteeRoom);
+    limitRoom = Math.min(limitRoom, figures.limitLeft(path) - ofSiblings);
     const left = figures.limitLeft(path) - unmet;
     if (left < room && holder !== undefined)
       standing.belowLimit = { room: left, limitOf: path, holder };

@@ -3,7 +3,7 @@ import { entryOf, memoize } from '../../../common/model/memo.ts';
 import { amountOf, type Resources } from '../../../common/model/resources.ts';
 import { parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { keptOnTainted } from './backing.ts';
-import { type ClusterRoom, claimOf, type GuaranteeHold } from './guaranteeCheck.ts';
+import { type ClusterRoom, type GuaranteeHold, guaranteeRoomOf } from './guaranteeCheck.ts';
 import { KeptGuarantees } from './keptGuarantees.ts';
 import { type PoolDues, poolDues } from './poolDues.ts';
 import type { Backing, RoleSpec } from './types.ts';
@@ -77,16 +77,16 @@ export class PoolGuarantees {
     return this.boundsFor(asker).find(isExceeded) ?? null;
   }
 
-  /** Returns the most that the role may take. No bound is below its claim in the pool. */
+  /** Returns the most that the role may take. No bound is below its guarantee room in the pool. */
   boundsFor(asker: Asker): readonly Bound[] {
     const { role, pool, backing, isPreemptible } = asker;
     return entryOf(this.#bounds, `${role} ${pool} ${backing} ${isPreemptible}`, () =>
       linkedResources(this.#cluster.consumption.roles).flatMap((resource) => {
-        const claims = this.#pools
+        const guaranteeRooms = this.#pools
           .filter(({ consumption }) => pool === undefined || consumption.pool === pool)
-          .map((room) => claimOf(room, role, resource));
+          .map((room) => guaranteeRoomOf(room, role, resource));
         return [...this.#belowLimits(asker, resource), ...this.#inHeadroom(asker, resource)].map(
-          (bound) => ({ ...bound, amount: Math.max(bound.amount, ...claims) }),
+          (bound) => ({ ...bound, amount: Math.max(bound.amount, ...guaranteeRooms) }),
         );
       }),
     );
@@ -96,14 +96,14 @@ export class PoolGuarantees {
   #belowLimits(asker: Asker, resource: string): readonly Bound[] {
     const figures = this.#figuresFor('limits', resource);
     if (figures.dues.total === 0) return [];
-    const { claim, levels } = walk(figures, { ...asker, pool: undefined });
+    const { guaranteeRoom, levels } = walk(figures, { ...asker, pool: undefined });
     return levels.flatMap(({ path, held }, at) => {
       const left = figures.written.limitLeft(path) - held;
       if (held === 0 || left === Number.POSITIVE_INFINITY) return [];
       const [other] = unmetBeside(figures.kept.unmet, asker.role, at + 1);
       if (other === undefined) return [];
       const role = figures.kept.unmet.holderIn(other);
-      return { role, resource, limitOf: path, amount: Math.max(claim, left) };
+      return { role, resource, limitOf: path, amount: Math.max(guaranteeRoom, left) };
     });
   }
 
@@ -117,7 +117,7 @@ export class PoolGuarantees {
     const others = unmetBeside(figures.written, asker.role);
     if (others[0] === undefined || figures.dues.total === 0) return [];
     const role = figures.written.holderIn(others[0]);
-    const { claim, held: inTree } = walk(figures, asker);
+    const { guaranteeRoom, held: inTree } = walk(figures, asker);
     // What a pool has lent comes back in that pool, so no free room elsewhere stands in for it.
     const unmet = others.reduce((sum, other) => sum + figures.written.of(other), 0);
     const held = Math.min(
@@ -129,7 +129,7 @@ export class PoolGuarantees {
         ? held
         : keptOnTainted(held, amountOf(free, resource), excess + figures.dues.total);
     const left = amountOf(backing === 'untainted' ? free : (tainted?.free ?? {}), resource) - kept;
-    return kept > 0 ? [{ role, resource, amount: Math.max(claim, left) }] : [];
+    return kept > 0 ? [{ role, resource, amount: Math.max(guaranteeRoom, left) }] : [];
   }
 
   #figuresFor(purpose: Parameters<typeof poolDues>[2], resource: string): Figures {
@@ -160,10 +160,13 @@ const unlentTo = (kept: KeptGuarantees, role: string): number =>
     kept.below(role, undefined, true),
   );
 
-/** Walks from the role to the top. Returns its claim, and what is kept from it up to each level. */
+/**
+ * Walks from the role to the top. Returns its guarantee room, and what is kept from it up to each
+ * level.
+ */
 function walk({ dues, kept, written }: Figures, { role, pool, isPreemptible }: Asker) {
   const levels: { path: string; held: number }[] = [];
-  let [claim, claimRoom, unmet, own] = [0, Number.POSITIVE_INFINITY, 0, 0];
+  let [guaranteeRoom, limitRoom, unmet, own] = [0, Number.POSITIVE_INFINITY, 0, 0];
   let below: string | undefined;
   const keptUpTo = kept.upwards(isPreemptible);
   for (const path of pathAndAncestors(role)) {
@@ -172,12 +175,15 @@ function walk({ dues, kept, written }: Figures, { role, pool, isPreemptible }: A
     // What other pools keep for this role stays kept, whatever the role takes here.
     own = pool === undefined ? 0 : Math.max(0, dues.outside(pool, path) - unmet);
     unmet += own;
-    claim = Math.max(claim, Math.min(written.guaranteeLeft(path) - unmet, claimRoom));
-    claimRoom = Math.min(claimRoom, written.limitLeft(path) - unmet);
+    guaranteeRoom = Math.max(
+      guaranteeRoom,
+      Math.min(written.guaranteeLeft(path) - unmet, limitRoom),
+    );
+    limitRoom = Math.min(limitRoom, written.limitLeft(path) - unmet);
     levels.push({ path, held });
     below = path;
   }
-  return { claim, levels, held: keptUpTo(undefined, own) };
+  return { guaranteeRoom, levels, held: keptUpTo(undefined, own) };
 }
 
 /** Returns the other branches with an unmet guarantee, nearest first and at most `levels` levels up. */

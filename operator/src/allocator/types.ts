@@ -200,13 +200,13 @@ export interface TurnOptions extends RunOptions {
   /** The roles in which Mezzo's own scheduler has tasks to try. */
   readonly roles: readonly RolePath[];
   /**
-   * Asks the scheduler to place one task of the role, and to charge it. `claim` is set if the role
-   * has this turn because of a guarantee, and says what is unmet. After `missed` the role has
-   * further tasks, but the turn is given anew. `stop` ends all turns.
+   * Asks the scheduler to place one task of the role, and to charge it. `guaranteeRoom` is set if
+   * the role has this turn because of a guarantee, and says what is unmet. After `missed` the role
+   * has further tasks, but the turn is given anew. `stop` ends all turns.
    */
   readonly ask: (
     role: RolePath,
-    claim: Resources | undefined,
+    guaranteeRoom: Resources | undefined,
   ) => 'placed' | 'missed' | 'none' | 'stop';
   /** True while a client gets no turn beyond its guarantee. Never true for all roles of the scheduler. */
   readonly defers: (client: Client) => boolean;

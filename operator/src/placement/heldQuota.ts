@@ -3,7 +3,7 @@ import { type Hold } from '../capacity/hold.ts';
 import type { QuotaLedger } from '../capacity/quotaLedger.ts';
 import { type Rank, ruleFor } from '../sharing/rank.ts';
 
-interface Claimant extends Omit<Rank, 'priority'> {
+interface WaitingTask extends Omit<Rank, 'priority'> {
   readonly jobKey?: string | undefined;
   readonly priority?: number | undefined;
 }
@@ -14,7 +14,7 @@ interface Claimant extends Omit<Rank, 'priority'> {
  * It may use the promises to a job that it could preempt, unless they are holds.
  * Otherwise preempting that job would not help, as its rollback would get the freed quota.
  */
-export function keptFrom(ledger: QuotaLedger, task: Claimant, instance?: number): QuotaLedger {
+export function keptFrom(ledger: QuotaLedger, task: WaitingTask, instance?: number): QuotaLedger {
   const own = { ...task, priority: task.priority ?? 0 };
   return ledger.filter(({ jobKey, rank, instance: other }) =>
     jobKey === task.jobKey

@@ -28,7 +28,7 @@ import {
   selects,
   wantedBy,
 } from './binding.ts';
-import { ClaimedRoom } from './claimedRoom.ts';
+import { ChargedRoom } from './chargedRoom.ts';
 import { type Explanation, explainBinding, type NearestFit, nearer } from './explainBinding.ts';
 import {
   formerAgents,
@@ -63,7 +63,7 @@ interface Board {
   /** Unreserved capacity by agent. */
   readonly open: Map<string, Resources>;
   /** Resources held by the reservations that stand, or are not decided yet. */
-  readonly claimed: ClaimedRoom;
+  readonly charged: ChargedRoom;
   readonly bindings: Map<string, Binding>;
   /** Resources that no refinement or volume has taken, by reservation and agent. */
   readonly unrefined: Map<string, Map<string, Resources>>;
@@ -93,7 +93,7 @@ export function bindReservations(given: BindInput): ReadonlyMap<string, Binding>
     agents,
     preferred: lazy(() => input.agents.toSorted(byPreference)),
     open: new Map(input.agents.map((agent) => [agent.name, agent.total])),
-    claimed: new ClaimedRoom(reservations, byName),
+    charged: new ChargedRoom(reservations, byName),
     bindings: new Map(),
     unrefined: new Map(),
     byName,
@@ -106,7 +106,7 @@ export function bindReservations(given: BindInput): ReadonlyMap<string, Binding>
     })
     .sort((left, right) => left.depth - right.depth || (left.age < right.age ? -1 : 1));
   for (const { reservation } of ordered) {
-    board.claimed.release(reservation);
+    board.charged.release(reservation);
     const binding = bindOne(board, reservation);
     const { name } = reservation.metadata;
     board.bindings.set(name, binding);
@@ -275,7 +275,7 @@ function availableOn(
     spec.parent === undefined
       ? add(agent.taken, usedOfFormer(board, reservation, agent))
       : usedOfParent(board, spec.parent, agent);
-  const unused = subtract(open ?? {}, add(taken, board.claimed.on(agent.name, spec.parent)));
+  const unused = subtract(open ?? {}, add(taken, board.charged.on(agent.name, spec.parent)));
   if (!kept) return unused;
   return max(kept, unused);
 }

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { bindableAmong } from './binding.ts';
-import { ClaimedRoom } from './claimedRoom.ts';
+import { ChargedRoom } from './chargedRoom.ts';
 import { UNRESERVED } from './operationRecords.ts';
 import { reservedByAgent } from './reservedByAgent.ts';
 
@@ -13,11 +13,11 @@ const GONE: ReservationObject = {
 };
 
 function figuresOf(all: readonly ReservationObject[]) {
-  const claimed = new ClaimedRoom(all, new Set());
+  const charged = new ChargedRoom(all, new Set());
   return {
     bindable: bindableAmong(all),
     reserved: [...reservedByAgent(all)],
-    claimed: AGENTS.map((agent) => [claimed.on(agent, undefined), claimed.on(agent, 'r0')]),
+    charged: AGENTS.map((agent) => [charged.on(agent, undefined), charged.on(agent, 'r0')]),
   };
 }
 

@@ -13,7 +13,7 @@ import {
   isReleased,
   LEADER_ADDRESS_ANNOTATION,
   type Lease,
-  type LeaseClaim,
+  type LeaseCandidate,
   LeaseObserver,
   notedLease,
   releasedLease,
@@ -102,7 +102,7 @@ const MIN_PAUSE_MS = 100;
  */
 export class LeaderElection implements Leadership {
   readonly #options: LeaderElectionOptions;
-  readonly #claim: LeaseClaim;
+  readonly #candidate: LeaseCandidate;
   readonly #renewDeadlineMs: number;
   readonly #retryPeriodMs: number;
   readonly #observer = new LeaseObserver();
@@ -136,14 +136,14 @@ export class LeaderElection implements Leadership {
     this.#options = options;
     this.#renewDeadlineMs = options.renewDeadlineMs ?? RENEW_DEADLINE_MS;
     this.#retryPeriodMs = options.retryPeriodMs ?? RETRY_PERIOD_MS;
-    this.#claim = {
+    this.#candidate = {
       name: options.leaseName,
       namespace: options.namespace,
       identity: options.identity,
       address: options.address,
       leaseDurationMs: options.leaseDurationMs ?? LEASE_DURATION_MS,
     };
-    if (this.#claim.leaseDurationMs <= this.#renewDeadlineMs)
+    if (this.#candidate.leaseDurationMs <= this.#renewDeadlineMs)
       throw new Error('leader election: leaseDurationMs must exceed renewDeadlineMs');
     if (this.#renewDeadlineMs <= 2 * this.#retryPeriodMs)
       throw new Error('leader election: renewDeadlineMs must exceed twice retryPeriodMs');
@@ -190,7 +190,7 @@ export class LeaderElection implements Leadership {
    * callers would be redirected in a loop.
    */
   leaderAddress(): string | undefined {
-    const isHere = this.#leaderAddress === this.#claim.address;
+    const isHere = this.#leaderAddress === this.#candidate.address;
     return isHere && this.#state.kind !== 'leading' ? undefined : this.#leaderAddress;
   }
 
@@ -300,14 +300,14 @@ export class LeaderElection implements Leadership {
     if (namespace !== undefined) return;
     const startMs = clock.monotonicMs();
     this.#formerLease = held;
-    const acquired = (): Lease => this.#noted(acquiredLease(held, this.#claim, clock.nowMs()));
+    const acquired = (): Lease => this.#noted(acquiredLease(held, this.#candidate, clock.nowMs()));
     if (held === undefined) this.#hold(await api.create(LEASES, acquired(), { signal }), startMs);
     else if (startMs >= this.#mayTakeAtMs(held))
       this.#hold(await api.update(LEASES, acquired(), { signal }), startMs);
     else if (trial?.stanceOn(held) === 'claims') {
       // The update succeeds only if `held` has the leader's last renewal.
       this.#claimedExpiryMs = this.#observer.expiryMs();
-      await api.update(LEASES, this.#noted(claimedLease(held, this.#claim)), { signal });
+      await api.update(LEASES, this.#noted(claimedLease(held, this.#candidate)), { signal });
       log.info('lease claimed, because this revision has not led yet');
     } else if (this.#hasUnwrittenNotes) {
       await api.update(LEASES, notedLease(held, this.#notes), { signal });
@@ -318,9 +318,9 @@ export class LeaderElection implements Leadership {
   #mayTakeAtMs(held: Lease): number {
     const holder = held.spec?.holderIdentity ?? '';
     // If the lease names this process, it has claimed the lease, or the reply to its write was lost.
-    if (holder === this.#claim.identity) return this.#claimedExpiryMs;
+    if (holder === this.#candidate.identity) return this.#claimedExpiryMs;
     if (this.#options.trial?.stanceOn(held) === 'last')
-      return this.#observer.expiryMs() + this.#claim.leaseDurationMs;
+      return this.#observer.expiryMs() + this.#candidate.leaseDurationMs;
     return holder === '' ? 0 : this.#observer.expiryMs();
   }
 
@@ -333,7 +333,9 @@ export class LeaderElection implements Leadership {
   #isClaimed(held: Lease): boolean {
     const { holderIdentity: holder, leaseTransitions } = held.spec ?? {};
     return (
-      holder !== this.#claim.identity && leaseTransitions === this.#epoch && isOnTrial(held, holder)
+      holder !== this.#candidate.identity &&
+      leaseTransitions === this.#epoch &&
+      isOnTrial(held, holder)
     );
   }
 
@@ -342,7 +344,7 @@ export class LeaderElection implements Leadership {
     const startMs = clock.monotonicMs();
     const held = this.#lease ?? (await this.#read(signal));
     if (held !== undefined && this.#isClaimed(held)) return this.#options.onClaimed?.();
-    if (held === undefined || held.spec?.holderIdentity !== this.#claim.identity) {
+    if (held === undefined || held.spec?.holderIdentity !== this.#candidate.identity) {
       this.#lose('takenOver');
       return;
     }
@@ -366,7 +368,7 @@ export class LeaderElection implements Leadership {
 
   async #read(signal: AbortSignal): Promise<Lease | undefined> {
     const { api, clock } = this.#options;
-    const { name, namespace, leaseDurationMs } = this.#claim;
+    const { name, namespace, leaseDurationMs } = this.#candidate;
     try {
       const sentMs = clock.nowMs();
       const lease = await api.get<Lease>(LEASES, { name, namespace }, signal);
@@ -403,10 +405,10 @@ export class LeaderElection implements Leadership {
     const epoch = lease.spec?.leaseTransitions ?? 0;
     this.#epoch = epoch;
     this.#state = { kind: 'leading', epoch, untilMonotonicMs };
-    this.#leaderAddress = this.#claim.address;
+    this.#leaderAddress = this.#candidate.address;
     this.#term = new AbortController();
     this.#armDeadline(untilMonotonicMs);
-    log.info('leading', { identity: this.#claim.identity, epoch });
+    log.info('leading', { identity: this.#candidate.identity, epoch });
     this.#callBack(() => onStartedLeading(epoch));
   }
 
@@ -423,7 +425,7 @@ export class LeaderElection implements Leadership {
     if (this.#state.kind !== 'leading') return;
     this.#end(reason);
     this.#stopping.abort(new Error('leadership was lost'));
-    this.#options.log.error('leadership lost', { identity: this.#claim.identity, reason });
+    this.#options.log.error('leadership lost', { identity: this.#candidate.identity, reason });
     this.#callBack(() => this.#options.onLost(reason));
   }
 
@@ -441,7 +443,7 @@ export class LeaderElection implements Leadership {
     try {
       const held = this.#lease ?? (await this.#read(deadline.signal));
       if (held === undefined) return;
-      const isOwn = held.spec?.holderIdentity === this.#claim.identity;
+      const isOwn = held.spec?.holderIdentity === this.#candidate.identity;
       if (!isOwn && !this.#isClaimed(held)) return;
       const last = notedLease(isOwn ? releasedLease(held, clock.nowMs()) : held, this.#notes);
       await api.update(LEASES, last, { signal: deadline.signal });

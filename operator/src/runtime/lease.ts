@@ -16,7 +16,7 @@ export interface Lease extends KubeObject {
 /** Annotation with the address of the leader. */
 export const LEADER_ADDRESS_ANNOTATION = 'mezzo.dev/leader-address';
 
-export interface LeaseClaim {
+export interface LeaseCandidate {
   readonly name: string;
   readonly namespace: string;
   readonly identity: string;
@@ -28,23 +28,27 @@ export interface LeaseClaim {
  * The lease for a new holder. Each change of holder increases the number of transitions, which is
  * the epoch.
  */
-export function acquiredLease(held: Lease | undefined, claim: LeaseClaim, nowMs: number): Lease {
+export function acquiredLease(
+  held: Lease | undefined,
+  candidate: LeaseCandidate,
+  nowMs: number,
+): Lease {
   const now = microTime(nowMs);
   const { [LEADER_ADDRESS_ANNOTATION]: _formerAddress, ...annotations } =
     held?.metadata.annotations ?? {};
   return {
     ...held,
     metadata: {
-      ...(held?.metadata ?? { name: claim.name, namespace: claim.namespace }),
+      ...(held?.metadata ?? { name: candidate.name, namespace: candidate.namespace }),
       annotations: {
         ...annotations,
-        ...(claim.address !== undefined && { [LEADER_ADDRESS_ANNOTATION]: claim.address }),
+        ...(candidate.address !== undefined && { [LEADER_ADDRESS_ANNOTATION]: candidate.address }),
       },
     },
     spec: {
       ...held?.spec,
-      holderIdentity: claim.identity,
-      leaseDurationSeconds: Math.ceil(claim.leaseDurationMs / 1000),
+      holderIdentity: candidate.identity,
+      leaseDurationSeconds: Math.ceil(candidate.leaseDurationMs / 1000),
       acquireTime: now,
       renewTime: now,
       leaseTransitions: (held?.spec?.leaseTransitions ?? 0) + 1,
@@ -56,9 +60,13 @@ export function acquiredLease(held: Lease | undefined, claim: LeaseClaim, nowMs:
  * The lease of a working leader, which another process has claimed. The leader can no longer renew
  * it. Its term and its epoch go on until the claimant acquires the lease, for which standbys leave time.
  */
-export function claimedLease(held: Lease, claim: LeaseClaim): Lease {
-  const seconds = held.spec?.leaseDurationSeconds ?? Math.ceil(claim.leaseDurationMs / 1000);
-  const spec = { ...held.spec, holderIdentity: claim.identity, leaseDurationSeconds: 2 * seconds };
+export function claimedLease(held: Lease, candidate: LeaseCandidate): Lease {
+  const seconds = held.spec?.leaseDurationSeconds ?? Math.ceil(candidate.leaseDurationMs / 1000);
+  const spec = {
+    ...held.spec,
+    holderIdentity: candidate.identity,
+    leaseDurationSeconds: 2 * seconds,
+  };
   return { ...held, spec };
 }
 

@@ -10,7 +10,7 @@ import {
   decideEntitlements,
   type EntitlementInput,
 } from './decideEntitlements.ts';
-import { type Claimant, divide } from './divide.ts';
+import { divide, type Sibling } from './divide.ts';
 import type { Bound } from './taskClasses.ts';
 import { unlentRoom } from './unlentRoom.ts';
 
@@ -77,24 +77,24 @@ test.each<[string, Partial<EntitlementInput>]>([
   expect(decideEntitlements(former.input, decideEntitlements(input)).tree).toEqual(former.tree);
 });
 
-const wants = (demand: Resources, weight = 1, ...floors: Resources[]): Claimant => ({
+const wants = (demand: Resources, weight = 1, ...floors: Resources[]): Sibling => ({
   demand,
   weightMilli: 1000 * weight,
   floors,
 });
 
 // biome-ignore format: a table
-test.each<{ rule: string; budget: Bound; total?: Resources; claimants: Claimant[]; parts: Bound[] }>([
-  { rule: 'a single claimant gets what it wants, within the budget', budget: { x: 5, y: 5 }, claimants: [wants({ x: 9, y: 2, z: 1 })], parts: [{ x: 5, y: 2 }] },
-  { rule: 'nobody gets more than it wants', budget: { x: 9 }, claimants: [wants({ x: 2 }), wants({ x: 3 }), wants({})], parts: [{ x: 2 }, { x: 3 }, { x: 0 }] },
-  { rule: 'parts are rounded down', budget: { x: 8 }, claimants: [1, 1, 1].map(() => wants({ x: 9 })), parts: [{ x: 2 }, { x: 2 }, { x: 2 }] },
-  { rule: 'small demands are met first', budget: { x: 20 }, claimants: [9, 1, 30, 3, 2].map((x) => wants({ x })), parts: [7, 1, 7, 3, 2].map((x) => ({ x })) },
-  { rule: 'a first floor is kept although a second exceeds the budget', budget: { x: 10 }, claimants: [wants({ x: 9 }, 1, { x: 7 }, { x: 7 }), wants({ x: 9 }, 1, {}, { x: 9 })], parts: [{ x: 7 }, { x: 3 }] },
-  { rule: 'a resource outside the shares goes by weight', budget: { x: 8 }, total: {}, claimants: [wants({ x: 9 }, 1), wants({ x: 90 }, 3)], parts: [{ x: 2 }, { x: 6 }] },
-  { rule: 'a claimant goes on if it does not need what is used up', budget: { x: 12, y: 12 }, claimants: [wants({ x: 12, y: 4 }), wants({ x: 12 }), wants({ y: 8 })], parts: [{ x: 6, y: 4 }, { x: 6, y: 0 }, { x: 0, y: 8 }] },
-  { rule: 'its dominant share grows before the rest is divided', budget: { x: 12, y: 12 }, claimants: [wants({ x: 12, y: 4 }), wants({ x: 12 }), wants({ y: 12 })], parts: [{ x: 6, y: 2 }, { x: 6, y: 0 }, { x: 0, y: 10 }] },
-])('in a division, $rule', ({ budget, total = budget, claimants, parts }) => {
-  expect(divide(budget, claimants, total)).toEqual(parts);
+test.each<{ rule: string; budget: Bound; total?: Resources; siblings: Sibling[]; parts: Bound[] }>([
+  { rule: 'a single claimant gets what it wants, within the budget', budget: { x: 5, y: 5 }, siblings: [wants({ x: 9, y: 2, z: 1 })], parts: [{ x: 5, y: 2 }] },
+  { rule: 'nobody gets more than it wants', budget: { x: 9 }, siblings: [wants({ x: 2 }), wants({ x: 3 }), wants({})], parts: [{ x: 2 }, { x: 3 }, { x: 0 }] },
+  { rule: 'parts are rounded down', budget: { x: 8 }, siblings: [1, 1, 1].map(() => wants({ x: 9 })), parts: [{ x: 2 }, { x: 2 }, { x: 2 }] },
+  { rule: 'small demands are met first', budget: { x: 20 }, siblings: [9, 1, 30, 3, 2].map((x) => wants({ x })), parts: [7, 1, 7, 3, 2].map((x) => ({ x })) },
+  { rule: 'a first floor is kept although a second exceeds the budget', budget: { x: 10 }, siblings: [wants({ x: 9 }, 1, { x: 7 }, { x: 7 }), wants({ x: 9 }, 1, {}, { x: 9 })], parts: [{ x: 7 }, { x: 3 }] },
+  { rule: 'a resource outside the shares goes by weight', budget: { x: 8 }, total: {}, siblings: [wants({ x: 9 }, 1), wants({ x: 90 }, 3)], parts: [{ x: 2 }, { x: 6 }] },
+  { rule: 'a claimant goes on if it does not need what is used up', budget: { x: 12, y: 12 }, siblings: [wants({ x: 12, y: 4 }), wants({ x: 12 }), wants({ y: 8 })], parts: [{ x: 6, y: 4 }, { x: 6, y: 0 }, { x: 0, y: 8 }] },
+  { rule: 'its dominant share grows before the rest is divided', budget: { x: 12, y: 12 }, siblings: [wants({ x: 12, y: 4 }), wants({ x: 12 }), wants({ y: 12 })], parts: [{ x: 6, y: 2 }, { x: 6, y: 0 }, { x: 0, y: 10 }] },
+])('in a division, $rule', ({ budget, total = budget, siblings, parts }) => {
+  expect(divide(budget, siblings, total)).toEqual(parts);
 });
 
 const UNLENT = { ...guaranteed('a', 4), isUnlent: true };

@@ -19,7 +19,7 @@ import { comparePaths, parentPath, pathAndAncestors } from '../../../common/mode
 import { effectiveWeightMilli } from '../allocator/effectiveWeight.ts';
 import { specsByPath } from '../allocator/quotaCheck.ts';
 import type { RoleSpec } from '../allocator/types.ts';
-import { type Claimant, divide } from './divide.ts';
+import { divide, type Sibling } from './divide.ts';
 import { withAmpleDevices } from './shortDevices.ts';
 import {
   areSameClasses,
@@ -94,7 +94,7 @@ interface Tree {
   readonly tops: readonly Branch[];
 }
 
-export interface Branch extends Claimant {
+export interface Branch extends Sibling {
   readonly path: string;
   readonly floors: readonly [fixed: Resources, guaranteed: Resources];
   readonly guarantees: Resources;

@@ -48,14 +48,12 @@ function lateEvictions(
       ),
       mayEvict,
     );
-    const claimants = teams.map(({ weightMilli, wanted }, at) => ({
+    const siblings = teams.map(({ weightMilli, wanted }, at) => ({
       weightMilli: weightMilli * (factors[at]?.factor ?? 1),
       floors: [],
       demand: { gpus: 1000 * wanted },
     }));
-    const entitled = divide(capacity, claimants, capacity).map(
-      (part) => (part['gpus'] ?? 0) / 1000,
-    );
+    const entitled = divide(capacity, siblings, capacity).map((part) => (part['gpus'] ?? 0) / 1000);
     for (const [at, team] of teams.entries())
       while (team.held + 1 <= (entitled[at] ?? 0)) {
         (teams.find(({ held }, other) => held > (entitled[other] ?? 0)) as typeof team).held--;

@@ -2,14 +2,14 @@ import { amountOf, type Resources } from '../../../common/model/resources.ts';
 import { type Bound, mapBound } from './taskClasses.ts';
 
 /** One of the siblings among which capacity is divided. */
-export interface Claimant {
+export interface Sibling {
   readonly weightMilli: number;
   /** Amounts that are served before any share, in this order. Each includes the ones before it. */
   readonly floors: readonly Resources[];
   readonly demand: Resources;
 }
 
-interface Part extends Claimant {
+interface Part extends Sibling {
   readonly got: { [name: string]: number };
 }
 
@@ -27,18 +27,18 @@ const ROUNDING = 1 + 1e-12;
  * Divides a budget among siblings: their floors first, then equal weighted dominant shares up to
  * their demands, then what is left of each resource by weight. A floor counts towards the share, as
  * in the allocator. `total` has the cluster's amounts of the resources that count in shares.
- * Output: for each claimant, an amount of every resource that `budget` names.
+ * Output: for each sibling, an amount of every resource that `budget` names.
  * Source: Ghodsi et al., "Dominant Resource Fairness", section 5.2 (progressive filling).
  */
 export function divide(
   budget: Bound,
-  claimants: readonly Claimant[],
+  siblings: readonly Sibling[],
   total: Resources,
 ): readonly Bound[] {
-  const [only] = claimants.length === 1 ? claimants : [];
+  const [only] = siblings.length === 1 ? siblings : [];
   if (only) return [mapBound(budget, (all, name) => Math.min(all, amountOf(only.demand, name)))];
   const names = Object.keys(budget);
-  const parts = claimants.map(
+  const parts = siblings.map(
     ({ weightMilli, floors, demand }): Part => ({ weightMilli, floors, demand, got: {} }),
   );
   const raise = (name: string, growthOf: (part: Part, from: number) => Growth): void => {
@@ -46,7 +46,7 @@ export function divide(
     const level = levelWithin(amountOf(budget, name), growths);
     for (const [at, { got }] of parts.entries()) got[name] = amountAt(level, growths[at] as Growth);
   };
-  for (const step of claimants[0]?.floors.keys() ?? [])
+  for (const step of siblings[0]?.floors.keys() ?? [])
     for (const name of names)
       raise(name, ({ floors }, from) => {
         const floor = amountOf(floors[step] ?? {}, name);

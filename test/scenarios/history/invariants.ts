@@ -68,10 +68,10 @@ export function unmetGuarantees(books: Books): readonly string[] {
   const faults: string[] = [];
   for (const [role, { guarantees }] of books.quotas)
     for (const [name, guarantee] of Object.entries(guarantees)) {
-      const claimedBelow = [...books.quotas.keys()]
+      const guaranteedBelow = [...books.quotas.keys()]
         .filter((one) => isChildOf(one, role, books))
         .reduce((sum, one) => sum + stillNeeded(books, one, name), 0);
-      if (guarantee - books.consumed(role, name) <= claimedBelow) continue;
+      if (guarantee - books.consumed(role, name) <= guaranteedBelow) continue;
       const isAsking = [...books.frameworks.values()].some(
         (one) =>
           one.active && !one.hasRefused && one.roles.includes(role) && !one.suppressed.has(role),

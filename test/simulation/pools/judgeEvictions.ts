@@ -62,7 +62,7 @@ function* judgeFairness(decision: Decision, owner: SharedJob, victim: LivePod, c
   const faults = [];
   if (SHARED.every((name) => held[name] <= share[name]))
     faults.push('a task within its weighted share of a pool is reclaimed');
-  if (!isAboveLimit && !hasClaim(decision, node) && overtakes(decision, owner.role, pool))
+  if (!isAboveLimit && !hasRight(decision, node) && overtakes(decision, owner.role, pool))
     faults.push('the taker ends better off than the victim was');
   const excuse = faults.length > 0 ? doubtAbout(scene, pool, owner.role) : undefined;
   cases.note('victim for a share of a pool', excuse);
@@ -91,7 +91,7 @@ function* judgeVictim(
 }
 
 /** Whether the job fits a guarantee as it is written, for the cluster or for the pool of the node. */
-function hasClaim({ scene, job, records }: Decision, node: string): boolean {
+function hasRight({ scene, job, records }: Decision, node: string): boolean {
   const victims = records.flatMap(({ tasks }) => tasks);
   const after = dropping(scene, (pod) => victims.includes(pod));
   const size = job.amounts.gpus ? { gpus: job.amounts.gpus } : job.amounts;
@@ -106,7 +106,7 @@ export const reclaim = (cases: Cases): SharingOracle => ({
     for (const { rule, agent, tasks } of decision.records) {
       if (!rule.startsWith('Reclaim')) continue;
       for (const pod of tasks) yield* judgeVictim(decision, rule, pod, cases);
-      if (rule === 'ReclaimGuarantee' && !hasClaim(decision, agent))
+      if (rule === 'ReclaimGuarantee' && !hasRight(decision, agent))
         yield 'the taker has no guarantee for that pool';
     }
   },

@@ -27,7 +27,7 @@ import {
 // A plain reference for entitlements to CPU, memory and GPUs. It shares no code with the operator.
 // Source: docs/concepts/sharing.md, "How the fair share is computed".
 //
-// 1. Add up the demand from the jobs to the root (`claimOf`).
+// 1. Add up the demand from the jobs to the root (`subtreeOf`).
 // 2. Divide from the root down, three times: the guarantees, the cluster, and the cluster as if
 //    every role wanted everything (`divide`).
 // 3. Pass on what roles cannot use in whole tasks to their relatives (`inWholeTasks`).
@@ -63,7 +63,7 @@ export interface Demand {
   readonly ignoresTiers?: boolean;
 }
 
-interface Claim {
+interface Subtree {
   readonly path: string;
   readonly weight: number;
   readonly guarantee: Bound;
@@ -71,7 +71,7 @@ interface Claim {
   /** Production, and the guarantees as far as they are wanted. */
   readonly floor: Size;
   readonly demand: Size;
-  readonly children: readonly Claim[];
+  readonly children: readonly Subtree[];
   /** The demand of a role's own jobs. */
   readonly classes: readonly TaskClass[];
 }
@@ -128,7 +128,7 @@ const demandIn = (scene: Scene): Demand => ({
   ],
 });
 
-function ownClaim(scene: Scene, role: string, wanted: Demand): Claim {
+function ownSubtree(scene: Scene, role: string, wanted: Demand): Subtree {
   const { capacity, classesOf, ignoresTiers } = wanted;
   const pods = scene.pods.filter(({ task }) => task?.role === role);
   const quotas = accepted(scene).filter((quota) => isWithin(role, quota.role));
@@ -155,12 +155,12 @@ function ownClaim(scene: Scene, role: string, wanted: Demand): Claim {
   return { ...own, production, floor: production, demand, classes };
 }
 
-function claimOf(scene: Scene, path: string, wanted: Demand): Claim {
+function subtreeOf(scene: Scene, path: string, wanted: Demand): Subtree {
   const children = [...scene.roles.keys()]
     .filter((role) => role !== ROOT && role.split('/').slice(0, -1).join('/') === path)
     .toSorted()
-    .map((role) => claimOf(scene, role, wanted))
-    .concat(ownClaim(scene, path, wanted));
+    .map((role) => subtreeOf(scene, role, wanted))
+    .concat(ownSubtree(scene, path, wanted));
   const total = (field: 'production' | 'floor' | 'demand'): Size =>
     sized((name) => sum(children, (child) => child[field][name]));
   const { limits = {}, guarantees = {} } = accepted(scene).find(({ role }) => role === path) ?? {};
@@ -176,22 +176,22 @@ function claimOf(scene: Scene, path: string, wanted: Demand): Claim {
   return { path, weight, guarantee: guarantees, production, floor, demand, children, classes: [] };
 }
 
-/** How fast a claim's part grows with the common level, and where it stops. */
-type Growth = (claim: Claim) => { readonly rate: Size; readonly upTo: Size };
+/** How fast a subtree's part grows with the common level, and where it stops. */
+type Growth = (subtree: Subtree) => { readonly rate: Size; readonly upTo: Size };
 
 /** Allows for rounding. It is a factor, because a small excess of CPU would give whole bytes of memory. */
 const LEEWAY = 1 + 1e-14;
-/** A level at which every claim has reached its end. */
+/** A level at which every subtree has reached its end. */
 const TOP_LEVEL = 2 ** 41;
 
-/** Raises one level for all claims, until one of the named resources is used up. */
+/** Raises one level for all subtrees, until one of the named resources is used up. */
 function raise(
-  parts: ReadonlyMap<Claim, Size>,
+  parts: ReadonlyMap<Subtree, Size>,
   budget: Bound,
   names: readonly (keyof Size)[],
   growth: Growth,
-): ReadonlyMap<Claim, Size> {
-  const rows = [...parts].map(([claim, part]) => ({ claim, part, ...growth(claim) }));
+): ReadonlyMap<Subtree, Size> {
+  const rows = [...parts].map(([subtree, part]) => ({ subtree, part, ...growth(subtree) }));
   const at = ({ part, rate, upTo }: (typeof rows)[number], name: keyof Size, level: number) =>
     Math.max(part[name], names.includes(name) ? Math.min(upTo[name], level * rate[name]) : 0);
   const fits = (level: number): boolean =>
@@ -199,19 +199,21 @@ function raise(
   let level = fits(TOP_LEVEL) ? TOP_LEVEL : 0;
   for (let step = (TOP_LEVEL - level) / 2; level + step > level && step > 1e-15; step /= 2)
     if (fits(level + step)) level += step;
-  return new Map(rows.map((row) => [row.claim, sized((name) => at(row, name, level))]));
+  return new Map(rows.map((row) => [row.subtree, sized((name) => at(row, name, level))]));
 }
 
 /** Divides the named resources of a budget in the four steps of the documentation. */
-function divide(budget: Bound, claims: readonly Claim[], capacity?: Size): readonly Bound[] {
+function divide(budget: Bound, subtrees: readonly Subtree[], capacity?: Size): readonly Bound[] {
   const names = SHARED.filter((name) => budget[name] !== undefined);
-  let parts: ReadonlyMap<Claim, Size> = new Map(claims.map((claim) => [claim, sized(() => 0)]));
+  let parts: ReadonlyMap<Subtree, Size> = new Map(
+    subtrees.map((subtree) => [subtree, sized(() => 0)]),
+  );
   const raiseEach = (growth: Growth): void => {
     for (const name of names) parts = raise(parts, budget, [name], growth);
   };
   raiseEach(({ production }) => ({ rate: production, upTo: production }));
   raiseEach(({ floor }) => ({ rate: floor, upTo: floor }));
-  // Claims without GPUs go on growing when the GPUs are used up.
+  // Subtrees without GPUs go on growing when the GPUs are used up.
   for (const isFirst of capacity === undefined ? [] : [true, ...(capacity.gpus ? [false] : [])])
     parts = raise(parts, budget, names, ({ demand, weight }) => {
       const share = Math.max(...names.map((name) => demand[name] / (capacity?.[name] ?? 0) || 0));
@@ -225,14 +227,14 @@ function divide(budget: Bound, claims: readonly Claim[], capacity?: Size): reado
 }
 
 /** Only a borrower has no CPU of its own. */
-const wantsOnlyMemory = (claim: Claim): boolean =>
-  leavesOf(claim).some(({ classes }) => classes.some(({ size, count }) => count && !size.cpus));
+const wantsOnlyMemory = (subtree: Subtree): boolean =>
+  leavesOf(subtree).some(({ classes }) => classes.some(({ size, count }) => count && !size.cpus));
 
-/** Returns the bounds of all paths below the claim. */
+/** Returns the bounds of all paths below the subtree. */
 function handDown(
-  { children }: Claim,
+  { children }: Subtree,
   budget: Bound,
-  among: (budget: Bound, claims: readonly Claim[]) => readonly Bound[],
+  among: (budget: Bound, subtrees: readonly Subtree[]) => readonly Bound[],
 ): readonly [string, Bound][] {
   const wanting = children.filter((child) => child.demand.cpus > 0 || wantsOnlyMemory(child));
   const parts = wanting.length > 0 ? among(budget, wanting) : [];
@@ -250,24 +252,24 @@ const combine = (bound: Bound, other: Bound, pick: (...amounts: number[]) => num
     }),
   );
 
-const leavesOf = (claim: Claim): readonly Claim[] =>
-  claim.children.length === 0 ? [claim] : claim.children.flatMap(leavesOf);
+const leavesOf = (subtree: Subtree): readonly Subtree[] =>
+  subtree.children.length === 0 ? [subtree] : subtree.children.flatMap(leavesOf);
 
 /**
  * Offers what the roles of a branch cannot use in whole tasks to each of them in turn, for one more
  * task or gang. Lower branches come first, and the top-level roles pass nothing on.
  */
 function inWholeTasks(
-  root: Claim,
+  root: Subtree,
   bounds: Bounds,
   completed = (_path: string, bound: Bound): Bound => bound,
 ): Bounds {
   const widened = new Map(bounds);
-  const filled = ({ path, classes }: Claim, bound = widened.get(path) ?? {}): Size =>
+  const filled = ({ path, classes }: Subtree, bound = widened.get(path) ?? {}): Size =>
     sized((name) =>
       Math.min(bound[name] ?? 0, totalOf(fill(completed(path, bound), classes))[name]),
     );
-  const visit = (branch: Claim): void => {
+  const visit = (branch: Subtree): void => {
     branch.children.forEach(visit);
     if (branch.children.filter(({ demand }) => demand.cpus > 0).length < 2) return;
     const [leaves, whole] = [leavesOf(branch), bounds.get(branch.path) ?? {}];
@@ -295,10 +297,10 @@ function inWholeTasks(
 }
 
 /** Whether GPUs are short for a path: all want more than there is, or a limit above the path is reached. */
-function lacksGpus(scene: Scene, claim: Claim, path: string, most: number): boolean {
-  const limit = accepted(scene).find(({ role }) => role === claim.path)?.limits.gpus ?? Infinity;
-  if (most === 0 || claim.demand.gpus > most || claim.demand.gpus >= limit) return true;
-  const below = claim.children.find((child) => isWithin(path, child.path));
+function lacksGpus(scene: Scene, subtree: Subtree, path: string, most: number): boolean {
+  const limit = accepted(scene).find(({ role }) => role === subtree.path)?.limits.gpus ?? Infinity;
+  if (most === 0 || subtree.demand.gpus > most || subtree.demand.gpus >= limit) return true;
+  const below = subtree.children.find((child) => isWithin(path, child.path));
   return below !== undefined && lacksGpus(scene, below, path, most);
 }
 
@@ -306,7 +308,7 @@ function lacksGpus(scene: Scene, claim: Claim, path: string, most: number): bool
  * Goes down the priorities of each role. After the first of which the entitlement covers more than
  * the base share does, the base share covers nothing new. Returns the base shares that this changes.
  */
-function cutBaseShares(root: Claim, bounds: Record<Cover, Bounds>): Bounds {
+function cutBaseShares(root: Subtree, bounds: Record<Cover, Bounds>): Bounds {
   const cuts = new Map<string, Bound>();
   for (const { path, classes } of leavesOf(root)) {
     const boundOf = (cover: Cover): Bound => bounds[cover].get(path) ?? {};
@@ -326,18 +328,18 @@ function cutBaseShares(root: Claim, bounds: Record<Cover, Bounds>): Bounds {
 }
 
 /** Returns the guarantees that stay unmet if all demand runs, and the part that is lent to nobody. */
-function unmetIn(scene: Scene, claim: Claim, name: keyof Size) {
-  const parts = claim.children.map((child) => unmetIn(scene, child, name));
+function unmetIn(scene: Scene, subtree: Subtree, name: keyof Size) {
+  const parts = subtree.children.map((child) => unmetIn(scene, child, name));
   const of = (field: 'open' | 'unlent' | 'spare'): number => sum(parts, (part) => part[field]);
-  const lends = (scene.roles.get(claim.path)?.policy.reclaim ?? 'Never') !== 'Never';
+  const lends = (scene.roles.get(subtree.path)?.policy.reclaim ?? 'Never') !== 'Never';
   const unlent = of(lends ? 'unlent' : 'open');
-  const own = totalOf(claim.classes.filter(({ isProduction }) => !isProduction))[name];
+  const own = totalOf(subtree.classes.filter(({ isProduction }) => !isProduction))[name];
   const borrowed = Math.min(of('open') - unlent, of('spare'));
-  const left = (claim.guarantee[name] ?? 0) - claim.demand[name];
-  const limit = accepted(scene).find(({ role }) => role === claim.path)?.limits[name] ?? Infinity;
+  const left = (subtree.guarantee[name] ?? 0) - subtree.demand[name];
+  const limit = accepted(scene).find(({ role }) => role === subtree.path)?.limits[name] ?? Infinity;
   const open = Math.max(
     0,
-    Math.min(Math.max(left, of('open') - borrowed), limit - claim.demand[name]),
+    Math.min(Math.max(left, of('open') - borrowed), limit - subtree.demand[name]),
   );
   const spare = Math.max(0, Math.min(own + of('spare') - borrowed, -left));
   return { open, unlent: Math.min(open, unlent), spare };
@@ -345,7 +347,7 @@ function unmetIn(scene: Scene, claim: Claim, name: keyof Size) {
 
 /** Returns the capacity that is divided. Under `FairShare`, unlent guarantees keep the rest. */
 export function usableIn(scene: Scene, wanted = demandIn(scene)): Size {
-  const [root, { capacity }] = [claimOf(scene, ROOT, wanted), wanted];
+  const [root, { capacity }] = [subtreeOf(scene, ROOT, wanted), wanted];
   const isFair = [...scene.roles.values()].some(({ policy }) => policy.reclaim === 'FairShare');
   return sized((name) => {
     const unlent = isFair ? unmetIn(scene, root, name).unlent : 0;
@@ -354,25 +356,25 @@ export function usableIn(scene: Scene, wanted = demandIn(scene)): Size {
 }
 
 function compute(scene: Scene, wanted: Demand): Omit<Entitlements, 'despiteTiers'> {
-  const [root, { capacity }] = [claimOf(scene, ROOT, wanted), wanted];
+  const [root, { capacity }] = [subtreeOf(scene, ROOT, wanted), wanted];
   const usable = usableIn(scene, wanted);
   const entitled = new Map(
-    handDown(root, usable, (budget, claims) => divide(budget, claims, capacity)),
+    handDown(root, usable, (budget, subtrees) => divide(budget, subtrees, capacity)),
   );
   const guaranteed = new Map(
-    handDown(root, {}, (budget, claims) =>
-      divide(budget, claims).map((part, at) =>
-        combine(part, claims[at]?.guarantee ?? {}, Math.max),
+    handDown(root, {}, (budget, subtrees) =>
+      divide(budget, subtrees).map((part, at) =>
+        combine(part, subtrees[at]?.guarantee ?? {}, Math.max),
       ),
     ),
   );
   const base = new Map(
-    handDown(root, usable, (budget, claims) =>
+    handDown(root, usable, (budget, subtrees) =>
       divide(
         budget,
-        claims.map((claim) => ({
-          ...claim,
-          demand: sized((name) => (claim.demand[name] > 0 ? capacity[name] : 0)),
+        subtrees.map((subtree) => ({
+          ...subtree,
+          demand: sized((name) => (subtree.demand[name] > 0 ? capacity[name] : 0)),
         })),
       ),
     ).map(([path, part]) => [path, combine(part, entitled.get(path) ?? {}, Math.min)]),

@@ -165,7 +165,7 @@ function poolAround(cluster: Cluster, agent: Agent): Cluster | undefined {
 }
 
 /** Compares a further amount for the job with the guarantees and limits of its role and ancestors. */
-function claimOf(cluster: Cluster, job: Job, name: Resource, extra: number) {
+function coverageOf(cluster: Cluster, job: Job, name: Resource, extra: number) {
   const lineage = job.role.split('/').map((_, last, parts) => parts.slice(0, last + 1).join('/'));
   const others = [undefined, ...lineage]
     .flatMap((parent) => childrenOf(cluster.quotas, parent))
@@ -199,11 +199,11 @@ const guaranteeFaults: Rule = (cluster, job, agent) =>
   requested(job).flatMap((name) => {
     if (!cluster.quotas.some(({ guarantees }) => guarantees[name])) return [];
     const extra = unreservedPart(cluster, job, agent, name);
-    const { others, lacking, isCovered, isCrowded } = claimOf(cluster, job, name, extra);
+    const { others, lacking, isCovered, isCrowded } = coverageOf(cluster, job, name, extra);
     if (extra === 0 || others.length === 0 || isCovered) return [];
     if (extra <= spareBeside(cluster, agent, name, lacking) && !isCrowded) return [];
     const pool = poolAround(cluster, agent);
-    if (pool !== undefined && claimOf(pool, job, name, extra).isCovered) return [];
+    if (pool !== undefined && coverageOf(pool, job, name, extra).isCovered) return [];
     return cluster.quotas
       .filter(({ role }) => others.some((other) => isWithin(role, other)))
       .filter(({ role }) => unmet(cluster, role, name) > 0)
@@ -243,7 +243,7 @@ const isUntainted = ({ taints }: Agent): boolean => taints.length === 0;
 
 /** Returns the free room that the other pools keep for the job's role, and for none of its rivals. */
 function ownDuesElsewhere(cluster: Cluster, job: Job, agent: Agent, name: Resource): number {
-  const { others } = claimOf(withPoolDues(cluster, job, name), job, name, 0);
+  const { others } = coverageOf(withPoolDues(cluster, job, name), job, name, 0);
   const own = cluster.quotas.filter(
     ({ role }) => isWithin(job.role, role) && !others.some((other) => isWithin(other, role)),
   );
@@ -255,7 +255,7 @@ function ownDuesElsewhere(cluster: Cluster, job: Job, agent: Agent, name: Resour
         pool.agents.filter(isUntainted),
         (each) => freeOn(pool, each, name).unreserved,
       );
-      const left = free - claimOf(pool, job, name, 0).lacking;
+      const left = free - coverageOf(pool, job, name, 0).lacking;
       return Math.max(0, ...own.map(({ role }) => Math.min(left, unmet(pool, role, name))));
     },
   );
@@ -269,16 +269,16 @@ const poolDueFaults: Rule = (cluster, job, agent) =>
   requested(job).flatMap((name) => {
     if (poolsNamedBy(cluster.quotas).length === 0) return [];
     const extra = unreservedPart(cluster, job, agent, name);
-    const raised = claimOf(withPoolDues(cluster, job, name), job, name, extra);
+    const raised = coverageOf(withPoolDues(cluster, job, name), job, name, extra);
     if (extra === 0 || raised.isCovered) return [];
     const dues = withPoolDues(cluster, job, name, isUntainted(agent) ? isUntainted : undefined);
-    const { lacking } = claimOf(dues, job, name, extra);
+    const { lacking } = coverageOf(dues, job, name, extra);
     const isShort =
-      claimOf(cluster, job, name, extra).lacking > 0 &&
+      coverageOf(cluster, job, name, extra).lacking > 0 &&
       extra + ownDuesElsewhere(cluster, job, agent, name) > spareBeside(dues, agent, name, lacking);
     if (!raised.isCrowded && !isShort) return [];
     const pool = poolAround(cluster, agent);
-    if (pool !== undefined && claimOf(pool, job, name, extra).isCovered) return [];
+    if (pool !== undefined && coverageOf(pool, job, name, extra).isCovered) return [];
     return raised.others.map((role) => `HeldForGuarantee:${role}`);
   });
 

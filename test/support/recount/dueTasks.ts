@@ -10,7 +10,7 @@ import type { HoldRequest } from '../../../operator/src/scheduler/holds/holdBook
 import type { ClusterSources } from '../../../operator/src/scheduler/obstacles/simulate.ts';
 import { inPlanOrder } from '../../../operator/src/scheduler/passes/gangs.ts';
 import { isLeaving, taskViewOf } from '../../../operator/src/tasks/taskView.ts';
-import { type Claims, UnclaimedRoom } from './unclaimedRoom.ts';
+import { type Commitments, UncommittedRoom } from './uncommittedRoom.ts';
 
 /** With more launches in flight, the scheduler may pass its turns. */
 const MAX_LAUNCHES = 250;
@@ -33,7 +33,7 @@ export function dueTasks(
   ];
   const requests = [...fixed, ...growing.flatMap(({ places }) => places)];
   const podSlots = allocation.podSlots();
-  const claims = { sources, waiting, requests, podSlots, offers: allocation.offers() };
+  const commitments = { sources, waiting, requests, podSlots, offers: allocation.offers() };
   const lines = Map.groupBy(waiting, ({ group }) => (group.gang ? group.jobKey : group));
   return [...lines.values()].map(inPlanOrder).flatMap((tasks) => {
     const task = tasks.at(-1) as PendingTask;
@@ -50,7 +50,9 @@ export function dueTasks(
       group.tier === 'preemptible' &&
       scheduler.comingReclaims.on(agent).some(({ taskClass }) => taskClass.role !== group.role);
     const isDue =
-      own.length > 0 ? fitsHeldRoom(claims, tasks, own) : fitsFreeRoom(claims, members, isKept);
+      own.length > 0
+        ? fitsHeldRoom(commitments, tasks, own)
+        : fitsFreeRoom(commitments, members, isKept);
     return isDue ? task : [];
   });
 }
@@ -67,7 +69,7 @@ const quorumOf = (sources: ClusterSources, group: TaskGroup): number =>
 
 /** A job whose agents are chosen is due when each held instance waits, and fits on its agent. */
 function fitsHeldRoom(
-  claims: Claims,
+  commitments: Commitments,
   tasks: readonly PendingTask[],
   own: readonly HoldRequest[],
 ): boolean {
@@ -79,18 +81,18 @@ function fitsHeldRoom(
     groups.has(hold.instance) &&
     fits(hold.resources, groups.get(hold.instance)?.resources ?? {});
   const agents = new Map(own.map(({ instance, agent }) => [instance, agent]));
-  if (!own.every(isReady) || agents.size < quorumOf(claims.sources, group)) return false;
-  const room = new UnclaimedRoom(claims, group, 'pass');
+  if (!own.every(isReady) || agents.size < quorumOf(commitments.sources, group)) return false;
+  const room = new UncommittedRoom(commitments, group, 'pass');
   return [...agents].every(([instance, agent]) => room.take(agent, groups.get(instance) ?? group));
 }
 
 function fitsFreeRoom(
-  claims: Claims,
+  commitments: Commitments,
   members: readonly PendingTask[],
   isKept: (agent: AgentId) => boolean,
 ): boolean {
   const { group } = members[0] as PendingTask;
-  const { sources, requests } = claims;
+  const { sources, requests } = commitments;
   const { agents } = sources.snapshot().snapshot;
   const isForming = group.gang !== undefined && !hasBegun(sources, group);
   if (!isForming && !isPinned(group)) return false;
@@ -102,7 +104,7 @@ function fitsFreeRoom(
       ),
   );
   const fitsAmong = (ids: readonly AgentId[]): boolean => {
-    const room = new UnclaimedRoom(claims, group, isForming ? 'pass' : 'turn');
+    const room = new UncommittedRoom(commitments, group, isForming ? 'pass' : 'turn');
     return members.every((member) => ids.some((id) => room.take(id, member.group)));
   };
   const key = group.gang?.topologyKey;

@@ -52,18 +52,26 @@ function guaranteedDraft(candidate: Candidate): Draft | undefined {
   const visible = visibleDraft(candidate, 'own');
   if (!isAllocatable(candidate, visible)) return undefined;
   const pool = inPool(candidate);
-  const poolClaim = pool.cycle.quota.claim(role);
-  const { allowed } = withClaim(pool, besidePools(candidate, visible.unreserved), poolClaim);
-  const inCluster = withClaim(candidate, allowed, max(cycle.quota.claim(role), poolClaim));
+  const poolGuaranteeRoom = pool.cycle.quota.guaranteeRoom(role);
+  const { allowed } = withGuaranteeRoom(
+    pool,
+    besidePools(candidate, visible.unreserved),
+    poolGuaranteeRoom,
+  );
+  const inCluster = withGuaranteeRoom(
+    candidate,
+    allowed,
+    max(cycle.quota.guaranteeRoom(role), poolGuaranteeRoom),
+  );
   if (isEmpty(inCluster.granted)) return undefined;
   const draft = { ...visible, unreserved: inCluster.allowed };
   return isAllocatable(candidate, draft) && !isRefused(candidate, draft) ? draft : undefined;
 }
 
-/** Returns the part of `free` that the claim covers, and the part that the quotas allow. */
-function withClaim(candidate: Candidate, free: Resources, claim: Resources) {
+/** Returns the part of `free` that a guarantee covers, and the part that the quotas allow. */
+function withGuaranteeRoom(candidate: Candidate, free: Resources, guaranteeRoom: Resources) {
   const { cycle, role } = candidate;
-  const granted = capTo(min(free, claim), cycle.quota.hardRoom(role));
+  const granted = capTo(min(free, guaranteeRoom), cycle.quota.hardRoom(role));
   const withinLimits = capTo(
     subtract(free, granted),
     roomAfter(cycle.quota.roomBesideGuarantees(role), granted),

@@ -26,11 +26,11 @@ function tree(consumed: Readonly<Record<string, number>> = {}, mode: 'mezzo' | '
 
 describe('QuotaTree', () => {
   test("a role is entitled to its own guarantee and its ancestors' guarantees, minus its siblings' unmet guarantees", () => {
-    expect(tree().claim('eng/db')).toEqual({ cpus: 5 });
-    expect(tree().claim('eng/web')).toEqual({ cpus: 2 });
-    expect(tree({ 'eng/db': 3 }).claim('eng/web')).toEqual({ cpus: 2 });
-    expect(tree({ 'eng/web': 5 }).claim('eng/db')).toEqual({ cpus: 3 });
-    expect(tree({ 'eng/web': 5 }).claim('eng/web')).toEqual({});
+    expect(tree().guaranteeRoom('eng/db')).toEqual({ cpus: 5 });
+    expect(tree().guaranteeRoom('eng/web')).toEqual({ cpus: 2 });
+    expect(tree({ 'eng/db': 3 }).guaranteeRoom('eng/web')).toEqual({ cpus: 2 });
+    expect(tree({ 'eng/web': 5 }).guaranteeRoom('eng/db')).toEqual({ cpus: 3 });
+    expect(tree({ 'eng/web': 5 }).guaranteeRoom('eng/web')).toEqual({});
   });
 
   test("an unmet guarantee reserves part of an ancestor's limit, so that other roles cannot use that part", () => {
@@ -55,9 +55,9 @@ describe('QuotaTree', () => {
   });
 
   test('in mesos mode only top-level quotas count, and capacity is withheld for all their unmet guarantees', () => {
-    expect(tree({}, 'mesos').claim('eng/db')).toEqual({});
+    expect(tree({}, 'mesos').guaranteeRoom('eng/db')).toEqual({});
     expect(tree({}, 'mesos').roomBesideGuarantees('eng/web')).toEqual({});
     expect(tree({}, 'mesos').heldFrom('eng', { cpus: 1 })).toEqual({ cpus: 6 });
-    expect(tree({ 'eng/db': 1 }, 'mesos').claim('eng')).toEqual({ cpus: 4 });
+    expect(tree({ 'eng/db': 1 }, 'mesos').guaranteeRoom('eng')).toEqual({ cpus: 4 });
   });
 });

@@ -94,13 +94,13 @@ export class QuotaTree {
   }
 
   /**
-   * Returns the amounts that the role may claim under a guarantee. That is either the role's own
+   * Returns the amounts that the role may take under a guarantee. That is either the role's own
    * guarantee, or the part of an ancestor's guarantee that sibling roles do not need. The limits of
    * the roles in between still apply. Empty if no guarantee is unmet.
    */
-  claim(role: string): Resources {
+  guaranteeRoom(role: string): Resources {
     if (!this.hasGuarantees) return {};
-    const claim: Amounts = {};
+    const guaranteeRoom: Amounts = {};
     const held: Amounts = {};
     const room: Amounts = {};
     let below: QuotaNode | undefined;
@@ -112,12 +112,12 @@ export class QuotaTree {
           amountOf(node.guarantees, name) - taken(name),
           room[name] ?? Number.POSITIVE_INFINITY,
         );
-        if (open > (claim[name] ?? 0)) claim[name] = open;
+        if (open > (guaranteeRoom[name] ?? 0)) guaranteeRoom[name] = open;
       }
       for (const name in node.limits) tighten(room, name, (node.limits[name] ?? 0) - taken(name));
       below = node;
     }
-    return claim;
+    return guaranteeRoom;
   }
 
   /**

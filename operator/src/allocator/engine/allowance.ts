@@ -38,9 +38,9 @@ export function allowanceOf(
   for (const row of ROWS) {
     const most = ledger.poolBounds.of(role, { borrows, pool, row });
     for (let k = 0; k < stride; k++) {
-      // The guarantees of the cluster do not block a claim under a guarantee of the pool.
+      // The guarantees of the cluster do not block what a guarantee of the pool covers.
       const amount = Math.min(
-        inCluster.allowed(row, k, inPool?.claim[k]),
+        inCluster.allowed(row, k, inPool?.guaranteeRoom[k]),
         most?.[k] ?? Number.POSITIVE_INFINITY,
       );
       amounts.push(inPool ? Math.min(amount, inPool.allowed(row, k)) : amount);
@@ -55,26 +55,36 @@ export function allowanceOf(
 function boundsIn({ quota, headroom, totals }: Scope, role: number, borrows: boolean) {
   const { stride } = totals.space;
   const vector = () => new Float64Array(stride);
-  const [claim, hard, beside, left, nothing] = [vector(), vector(), vector(), vector(), vector()];
-  quota.claim(role, claim, left);
+  const [guaranteeRoom, hard, beside, left, nothing] = [
+    vector(),
+    vector(),
+    vector(),
+    vector(),
+    vector(),
+  ];
+  quota.guaranteeRoom(role, guaranteeRoom, left);
   quota.hardRoom(role, hard);
   quota.roomBesideGuarantees(role, borrows, beside, left);
   const held = vector();
   quota.heldFrom(role, borrows, nothing, held);
-  const unclaimed: number[] = [];
+  const withoutGuarantee: number[] = [];
   for (const row of ROWS) {
     left.set(held);
     if (row === BACKING_ROW.untainted) quota.addPending(role, left);
     headroom.leftIn(row, nothing, left);
     for (let k = 0; k < stride; k++)
-      unclaimed.push(Math.min(beside[k] as number, left[k] as number));
+      withoutGuarantee.push(Math.min(beside[k] as number, left[k] as number));
   }
-  const allowed = (row: number, k: number, otherClaim = 0): number =>
+  const allowed = (row: number, k: number, otherGuaranteeRoom = 0): number =>
     Math.min(
       hard[k] as number,
-      Math.max(claim[k] as number, otherClaim, unclaimed[row * stride + k] as number),
+      Math.max(
+        guaranteeRoom[k] as number,
+        otherGuaranteeRoom,
+        withoutGuarantee[row * stride + k] as number,
+      ),
     );
-  return { claim, hard, allowed };
+  return { guaranteeRoom, hard, allowed };
 }
 
 /** True if the allowance `now` has more of anything. A new resource name counts as more. */

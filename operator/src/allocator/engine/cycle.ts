@@ -83,8 +83,8 @@ export class Cycle {
   }
 
   /** Returns what guarantees still owe the role of the client that `first` has just returned. */
-  claim(): Resources {
-    return this.#ledger.space.write(this.caps.claim.data, 0);
+  guaranteeRoom(): Resources {
+    return this.#ledger.space.write(this.caps.guaranteeRoom.data, 0);
   }
 
   /** Offers an agent of the pool to the client that `first` has just returned, if it can use it. */
@@ -111,8 +111,11 @@ export class Cycle {
     this.enterPool(pools.of(agent));
     this.book.clear();
     filters.refresh(agent);
-    const hasClaim = this.caps.readClaim(clients.role[client] as number, this.#pool);
-    if (hasClaim && this.#fits(client)) this.#charge(client);
+    const hasGuaranteeRoom = this.caps.readGuaranteeRoom(
+      clients.role[client] as number,
+      this.#pool,
+    );
+    if (hasGuaranteeRoom && this.#fits(client)) this.#charge(client);
     this.#stage = 'rest';
     if (this.#fits(client)) this.#charge(client);
     return this.book.count === 0 ? undefined : this.book.offer(0);
@@ -206,7 +209,8 @@ export class Cycle {
     const { clients } = this.#ledger;
     const group = clients.groups[role];
     if (group === undefined || group.size === 0) return false;
-    if (this.#stage === 'guarantees' && !this.caps.readClaim(role, this.#pool)) return false;
+    if (this.#stage === 'guarantees' && !this.caps.readGuaranteeRoom(role, this.#pool))
+      return false;
     group.reorder();
     const shuffled = this.#takesTurnsAtRandom(role) ? this.#shuffled(group.members()) : undefined;
     const agent = this.#agent;
@@ -216,7 +220,8 @@ export class Cycle {
       if (this.#isChosen !== undefined || !this.#fits(client)) continue;
       this.#grant(client);
       if (this.isExhausted(agent)) return true;
-      if (this.#stage === 'guarantees' && !this.caps.readClaim(role, this.#pool)) return false;
+      if (this.#stage === 'guarantees' && !this.caps.readGuaranteeRoom(role, this.#pool))
+        return false;
     }
     return false;
   }
@@ -287,7 +292,7 @@ export class Cycle {
   #fitGuarantee(client: number): boolean {
     this.draft.gather(client, this.#agent, 'own');
     const minimum = this.#ledger.clients.minimum[client] as number;
-    if (!this.accepts(minimum) || !this.caps.toClaim(client, this.#agent)) return false;
+    if (!this.accepts(minimum) || !this.caps.toGuarantee(client, this.#agent)) return false;
     this.caps.toTiers(client);
     this.caps.toPromises(client, this.#pool);
     return this.accepts(minimum) && !this.isRefused(client, this.#agent);

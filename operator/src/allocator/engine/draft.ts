@@ -141,10 +141,10 @@ export class Draft {
   }
 
   /**
-   * Adds to `granted` each indivisible unreserved disk that still fits within both `claim` and
-   * `room`. Returns true if any disk fits.
+   * Adds to `granted` each indivisible unreserved disk that still fits within both `guaranteeRoom`
+   * and `room`. Returns true if any disk fits.
    */
-  grantVolumes(claim: Float64Array, room: Float64Array, granted: Float64Array): boolean {
+  grantVolumes(guaranteeRoom: Float64Array, room: Float64Array, granted: Float64Array): boolean {
     const { space } = this.#ledger;
     let isAny = false;
     for (let at = 0; at < this.pieces.count; at++) {
@@ -153,7 +153,8 @@ export class Draft {
       const amounts = this.pieces.amounts.data;
       let fits = true;
       for (let k = 0; k < space.stride; k++) {
-        const max = Math.min(claim[k] as number, room[k] as number) - (granted[k] as number);
+        const max =
+          Math.min(guaranteeRoom[k] as number, room[k] as number) - (granted[k] as number);
         if ((amounts[base + k] as number) > Math.max(0, max)) fits = false;
       }
       if (!fits) continue;

@@ -5,74 +5,80 @@ import type { PoolSums, Scope } from './poolTable.ts';
 
 /** Cuts a draft down to what the quotas of the cluster and of the agent's pool allow. */
 export class QuotaCaps {
-  /** The result of `readClaim`. */
-  readonly claim: VectorColumn;
+  /** The result of `readGuaranteeRoom`. */
+  readonly guaranteeRoom: VectorColumn;
   readonly #ledger: Ledger;
   readonly #draft: Draft;
   readonly #room: VectorColumn;
   readonly #held: VectorColumn;
   readonly #granted: VectorColumn;
-  readonly #poolClaim: VectorColumn;
+  readonly #poolGuaranteeRoom: VectorColumn;
   readonly #nothing: VectorColumn;
 
   constructor(ledger: Ledger, draft: Draft) {
     this.#ledger = ledger;
     this.#draft = draft;
-    this.claim = ledger.space.column();
+    this.guaranteeRoom = ledger.space.column();
     this.#room = ledger.space.column();
     this.#held = ledger.space.column();
     this.#granted = ledger.space.column();
-    this.#poolClaim = ledger.space.column();
+    this.#poolGuaranteeRoom = ledger.space.column();
     this.#nothing = ledger.space.column();
   }
 
-  /** Reads the larger of a role's claims in the cluster and the pool. False if it has neither. */
-  readClaim(role: number, pool: Scope | undefined): boolean {
+  /**
+   * Reads a role's guarantee room in the cluster or the pool, the larger one. False if it has none.
+   */
+  readGuaranteeRoom(role: number, pool: Scope | undefined): boolean {
     const { quota, space } = this.#ledger;
-    const claim = this.claim.data;
-    const inPool = this.#poolClaim.data;
-    const hasClaim = quota.claim(role, claim, this.#held.data);
-    if (pool?.quota.claim(role, inPool, this.#held.data) !== true) return hasClaim;
+    const guaranteeRoom = this.guaranteeRoom.data;
+    const inPool = this.#poolGuaranteeRoom.data;
+    const hasGuaranteeRoom = quota.guaranteeRoom(role, guaranteeRoom, this.#held.data);
+    if (pool?.quota.guaranteeRoom(role, inPool, this.#held.data) !== true) return hasGuaranteeRoom;
     for (let k = 0; k < space.stride; k++)
-      claim[k] = Math.max(claim[k] as number, inPool[k] as number);
+      guaranteeRoom[k] = Math.max(guaranteeRoom[k] as number, inPool[k] as number);
     return true;
   }
 
   /**
-   * Caps the draft at the claim, plus any extra resources that limits and other roles' guarantees
-   * allow. Returns false if the draft has nothing for the claim.
+   * Caps the draft at the guarantee room, plus any extra resources that limits and other roles'
+   * guarantees allow. Returns false if the draft has nothing for the guarantee.
    */
-  toClaim(client: number, agent: number): boolean {
+  toGuarantee(client: number, agent: number): boolean {
     const ledger = this.#ledger;
     const { clients, quota, space, tiers } = ledger;
     const draft = this.#draft;
     const pool = ledger.pools.of(agent);
-    if (pool?.quota.isSet) this.#toClaimInPool(pool, client, agent);
+    if (pool?.quota.isSet) this.#toGuaranteeInPool(pool, client, agent);
     this.toPoolBounds(client, agent);
     const role = clients.role[client] as number;
     const granted = this.#granted.data;
     const room = this.#room.data;
-    const claim = this.claim.data;
+    const guaranteeRoom = this.guaranteeRoom.data;
     quota.hardRoom(role, room);
     tiers.narrow(role, clients.tiers[client] as number, room);
     let isAny = false;
     for (let k = 0; k < space.stride; k++) {
-      granted[k] = Math.min(draft.open.data[k] as number, claim[k] as number, room[k] as number);
+      granted[k] = Math.min(
+        draft.open.data[k] as number,
+        guaranteeRoom[k] as number,
+        room[k] as number,
+      );
       if ((granted[k] as number) > 0) isAny = true;
     }
     // An indivisible disk counts as granted only if it fits entirely within the unmet guarantee.
-    if (draft.pieces.count > 1 && draft.grantVolumes(claim, room, granted)) isAny = true;
+    if (draft.pieces.count > 1 && draft.grantVolumes(guaranteeRoom, room, granted)) isAny = true;
     if (isAny) this.#toGrantedAndSpare(ledger, client, agent);
     return isAny;
   }
 
-  /** A claim under a guarantee of the cluster must leave the pool's guarantees alone. */
-  #toClaimInPool(pool: Scope, client: number, agent: number): void {
+  /** What a role takes under a guarantee of the cluster must leave the pool's guarantees alone. */
+  #toGuaranteeInPool(pool: Scope, client: number, agent: number): void {
     const { clients, space } = this.#ledger;
     const granted = this.#granted.data;
     pool.quota.hardRoom(clients.role[client] as number, granted);
     for (let k = 0; k < space.stride; k++)
-      granted[k] = Math.min(granted[k] as number, this.#poolClaim.data[k] as number);
+      granted[k] = Math.min(granted[k] as number, this.#poolGuaranteeRoom.data[k] as number);
     this.#toGrantedAndSpare(pool, client, agent);
   }
 

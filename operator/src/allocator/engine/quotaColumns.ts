@@ -165,11 +165,11 @@ export class QuotaColumns {
   }
 
   /**
-   * Computes the amounts that the role may claim under a guarantee. The role may claim its own
+   * Computes the amounts that the role may take under a guarantee. The role may take its own
    * guarantee, or the part of an ancestor's guarantee that sibling roles do not need. Limits
-   * between the role and that ancestor still apply. Returns false if the role can claim nothing.
+   * between the role and that ancestor still apply. Returns false if the role can take nothing.
    */
-  claim(role: number, into: Float64Array, held: Float64Array): boolean {
+  guaranteeRoom(role: number, into: Float64Array, held: Float64Array): boolean {
     const { stride } = this.#space;
     const room = this.#room.data;
     fill(into, 0, stride);

@@ -168,7 +168,7 @@ function takeDue(core: Core): Int32Array {
 
 /**
  * Moves the tainted agents to the end. An offer counts towards a guarantee, so a role that was
- * offered a tainted agent first could not claim the untainted capacity that its other tasks need.
+ * offered a tainted agent first could not get the untainted capacity that its other tasks need.
  */
 export function untaintedFirst({ ledger: { headroom } }: Core, order: Int32Array): Int32Array {
   const tainted = order.filter((agent) => headroom.isTainted(agent));

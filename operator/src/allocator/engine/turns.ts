@@ -126,7 +126,7 @@ function serve(core: Core, stage: Stage, clients: Clients): boolean {
       if (!offerTo(client, () => own.size > 0 && passesRival(client))) passed.add(client);
       continue;
     }
-    const answer = ask(roleOf(client), by === 'guarantees' ? cycle.claim() : undefined);
+    const answer = ask(roleOf(client), by === 'guarantees' ? cycle.guaranteeRoom() : undefined);
     if (answer === 'stop') return false;
     if (answer === 'missed') continue;
     if (answer === 'placed') ledger.addCount(client, 1, pool);

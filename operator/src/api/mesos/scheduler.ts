@@ -46,7 +46,7 @@ interface SchedulerContext {
    * Maps each anonymous framework's stream to the principal that the framework sent when it
    * subscribed.
    */
-  readonly claims: Map<string, string | undefined>;
+  readonly declaredPrincipals: Map<string, string | undefined>;
 }
 
 /**
@@ -64,7 +64,7 @@ export function schedulerEndpoint(context: RouteContext): Endpoint {
     byFramework: limitOf(clock, limits.callsPerSecond, limits.burst),
     subscriptions: limitOf(clock, limits.subscriptionsPerSecond, limits.subscriptionBurst),
     streams: new StreamCounts(limits),
-    claims: new Map(),
+    declaredPrincipals: new Map(),
   };
   return (request, response) => {
     if (!SCHEDULER_PATHS.has(pathOf(request))) return false;
@@ -108,14 +108,14 @@ async function handlePost(
   if (sent === undefined) return;
   const streamId = headerOf(request, 'mesos-stream-id');
   const isAnonymous = principal.isAnonymous === true;
-  if (isAnonymous && changesClaim(scheduler.claims, sent, streamId)) {
+  if (isAnonymous && changesPrincipal(scheduler.declaredPrincipals, sent, streamId)) {
     sendError(response, 400, "Changing framework's principal is not allowed");
     return;
   }
   const call = isAnonymous ? withoutPrincipal(sent) : sent;
-  const claimed = call.kind === 'SUBSCRIBE' ? call.body.framework_info.principal : undefined;
-  if (claimed !== undefined && claimed !== principal.name) {
-    sendError(response, 400, principalMismatch(claimed, principal));
+  const declared = call.kind === 'SUBSCRIBE' ? call.body.framework_info.principal : undefined;
+  if (declared !== undefined && declared !== principal.name) {
+    sendError(response, 400, principalMismatch(declared, principal));
     return;
   }
   const mediaType = replyType(request.headers.accept);
@@ -140,9 +140,16 @@ async function handlePost(
     sendError(response, 400, "Subscribe calls should not include the 'Mesos-Stream-Id' header");
     return;
   }
-  const claim = isAnonymous && sent.kind === 'SUBSCRIBE' ? sent.body.framework_info : undefined;
+  const declaredInfo =
+    isAnonymous && sent.kind === 'SUBSCRIBE' ? sent.body.framework_info : undefined;
   const headers = subscribeHeadersOf(request);
-  const subscriber = { principal, claim, headers, mediaType: mediaType ?? JSON_TYPE, response };
+  const subscriber = {
+    principal,
+    declaredInfo,
+    headers,
+    mediaType: mediaType ?? JSON_TYPE,
+    response,
+  };
   await subscribe(scheduler, hub, call, subscriber);
 }
 
@@ -151,14 +158,18 @@ async function handlePost(
  * though the principal has no effect.
  * Source: Mesos `framework::validateUpdate`.
  */
-function changesClaim(
-  claims: SchedulerContext['claims'],
+function changesPrincipal(
+  declaredPrincipals: SchedulerContext['declaredPrincipals'],
   call: Call,
   streamId: string | undefined,
 ): boolean {
-  if (call.kind !== 'UPDATE_FRAMEWORK' || streamId === undefined || !claims.has(streamId))
+  if (
+    call.kind !== 'UPDATE_FRAMEWORK' ||
+    streamId === undefined ||
+    !declaredPrincipals.has(streamId)
+  )
     return false;
-  return call.body.framework_info.principal !== claims.get(streamId);
+  return call.body.framework_info.principal !== declaredPrincipals.get(streamId);
 }
 
 /**
@@ -180,8 +191,8 @@ function withoutPrincipal(call: Call): Call {
 const unnamed = ({ principal: _principal, ...info }: FrameworkInfo): FrameworkInfo => info;
 
 /** Source: Mesos `src/master/validation.cpp`, `scheduler::call::validate`. */
-const principalMismatch = (claimed: string, { name }: Principal): string =>
-  `Failed to validate scheduler call: authenticated principal '${name}' does not match principal ${JSON.stringify(claimed)} set in 'subscribe.framework_info'`;
+const principalMismatch = (declared: string, { name }: Principal): string =>
+  `Failed to validate scheduler call: authenticated principal '${name}' does not match principal ${JSON.stringify(declared)} set in 'subscribe.framework_info'`;
 
 /** Calls with a reply body, for which the `Accept` header matters. */
 const CALLS_WITH_REPLY_BODY: ReadonlySet<Call['kind']> = new Set([
@@ -208,17 +219,17 @@ const subscribeHeadersOf = (request: IncomingMessage): SubscribeHeaders => ({
 interface Subscriber {
   readonly principal: Principal;
   /** FrameworkInfo as sent by an anonymous caller; undefined for authenticated callers. */
-  readonly claim: FrameworkInfo | undefined;
+  readonly declaredInfo: FrameworkInfo | undefined;
   readonly headers: SubscribeHeaders;
   readonly mediaType: WireType;
   readonly response: ServerResponse;
 }
 
 async function subscribe(
-  { context, streams, subscriptions, claims }: SchedulerContext,
+  { context, streams, subscriptions, declaredPrincipals }: SchedulerContext,
   hub: FrameworkHub,
   call: CallOf<'SUBSCRIBE'>,
-  { principal, claim, headers, mediaType, response }: Subscriber,
+  { principal, declaredInfo, headers, mediaType, response }: Subscriber,
 ): Promise<void> {
   const crowded = streams.fault(principal.name);
   if (crowded !== undefined) {
@@ -254,11 +265,11 @@ async function subscribe(
   }
   const release = streams.add(principal.name);
   countStream(context, 'framework', response);
-  if (claim !== undefined) claims.set(streamId, claim.principal);
+  if (declaredInfo !== undefined) declaredPrincipals.set(streamId, declaredInfo.principal);
   const onClose = outcome.attach(sink);
   response.once('close', () => {
     release();
-    claims.delete(streamId);
+    declaredPrincipals.delete(streamId);
     onClose();
   });
 }

@@ -90,7 +90,7 @@ export function decidePerAgent(input: PerAgentInput): PerAgentInstances {
   const add = (instance: number): void => {
     if (numbers.size < agents.size && !surplus.has(instance)) numbers.add(instance);
   };
-  for (const instance of byClaimToStay(input, before, agents)) add(instance);
+  for (const instance of inOrderOfKeeping(input, before, agents)) add(instance);
   for (let next = 0; numbers.size < agents.size; next++) add(next);
   return {
     numbers: [...numbers].toSorted((left, right) => left - right),
@@ -223,7 +223,7 @@ function openAgents({ matches }: Selection, tasks: readonly TaskView[]): readonl
  * Instances that an update is replacing come first. Instances whose agent the job has left come
  * last.
  */
-function byClaimToStay(
+function inOrderOfKeeping(
   { tasks, status }: PerAgentInput,
   before: ReadonlySet<number>,
   agents: ReadonlySet<string>,

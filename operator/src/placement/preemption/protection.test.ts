@@ -8,7 +8,7 @@ import { EVICTION_RULES } from '../../sharing/rank.ts';
 import { serviceOfGuest } from '../../tasks/essential.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { isOwnWork } from './isOwnWork.ts';
-import { type Claim, spares } from './protection.ts';
+import { spares, type VictimProtection } from './protection.ts';
 
 const [ESSENTIAL, SPARE] = [
   { grade: () => GRADE.essential, isExempt: () => false },
@@ -17,26 +17,26 @@ const [ESSENTIAL, SPARE] = [
 const BY_DEFAULT = { isRankedByDefault: true, role: rolePath('batch') } as const;
 
 // biome-ignore format: a table
-test.each<{ rule: keyof typeof EVICTION_RULES; when: string; claim?: Partial<Claim>; taker?: Partial<TaskGroup>; stays: boolean }>([
+test.each<{ rule: keyof typeof EVICTION_RULES; when: string; protection?: Partial<VictimProtection>; taker?: Partial<TaskGroup>; stays: boolean }>([
   { rule: 'fairShare', when: 'it is exempt', stays: true },
-  { rule: 'baseShare', when: 'it is only essential', claim: ESSENTIAL, stays: false },
+  { rule: 'baseShare', when: 'it is only essential', protection: ESSENTIAL, stays: false },
   { rule: 'guarantee', when: 'it is exempt', stays: false },
-  { rule: 'higherTier', when: 'it is essential, and within its share', claim: ESSENTIAL, stays: true },
-  { rule: 'higherTier', when: 'it is spare', claim: SPARE, stays: false },
-  { rule: 'higherTier', when: 'it is beyond its share', claim: { exceedsShare: () => true }, stays: false },
-  { rule: 'higherTier', when: 'it names its tier', claim: { ...ESSENTIAL, isTierNamed: true }, stays: false },
-  { rule: 'higherTier', when: 'it names its tier, but is exempt', claim: { isTierNamed: true }, stays: true },
-  { rule: 'higherTier', when: 'it is revocable', claim: { tier: 'revocable' }, stays: false },
-  { rule: 'higherTier', when: "it is Mezzo's own task", claim: { isGuest: false }, stays: false },
-  { rule: 'higherTier', when: "it is in the taker's role", claim: { role: rolePath('web') }, stays: false },
+  { rule: 'higherTier', when: 'it is essential, and within its share', protection: ESSENTIAL, stays: true },
+  { rule: 'higherTier', when: 'it is spare', protection: SPARE, stays: false },
+  { rule: 'higherTier', when: 'it is beyond its share', protection: { exceedsShare: () => true }, stays: false },
+  { rule: 'higherTier', when: 'it names its tier', protection: { ...ESSENTIAL, isTierNamed: true }, stays: false },
+  { rule: 'higherTier', when: 'it names its tier, but is exempt', protection: { isTierNamed: true }, stays: true },
+  { rule: 'higherTier', when: 'it is revocable', protection: { tier: 'revocable' }, stays: false },
+  { rule: 'higherTier', when: "it is Mezzo's own task", protection: { isGuest: false }, stays: false },
+  { rule: 'higherTier', when: "it is in the taker's role", protection: { role: rolePath('web') }, stays: false },
   { rule: 'higherPriority', when: 'the taker is preemptible', taker: { tier: 'preemptible' }, stays: false },
   { rule: 'higherPriority', when: "nobody chose the taker's rank", taker: BY_DEFAULT, stays: true },
-  { rule: 'higherPriority', when: 'that taker meets an essential guest', taker: BY_DEFAULT, claim: ESSENTIAL, stays: false },
-  { rule: 'higherPriority', when: "that taker meets Mezzo's own task", taker: BY_DEFAULT, claim: { isGuest: false }, stays: false },
-  { rule: 'higherPriority', when: 'a budget needs that task', taker: BY_DEFAULT, claim: { isGuest: false, isForBudget: () => true }, stays: true },
-])('under the rule $rule, a guest stays if $when: $stays', ({ rule, claim, taker, stays }) => {
-  const exempt: Claim = { role: rolePath('batch'), tier: 'preemptible', isGuest: true, grade: () => GRADE.exempt, isForBudget: () => false, isExempt: () => true, exceedsShare: () => false };
-  expect(spares(EVICTION_RULES[rule], waitingGroup({}, taker), { ...exempt, ...claim })).toBe(stays);
+  { rule: 'higherPriority', when: 'that taker meets an essential guest', taker: BY_DEFAULT, protection: ESSENTIAL, stays: false },
+  { rule: 'higherPriority', when: "that taker meets Mezzo's own task", taker: BY_DEFAULT, protection: { isGuest: false }, stays: false },
+  { rule: 'higherPriority', when: 'a budget needs that task', taker: BY_DEFAULT, protection: { isGuest: false, isForBudget: () => true }, stays: true },
+])('under the rule $rule, a guest stays if $when: $stays', ({ rule, protection, taker, stays }) => {
+  const exempt: VictimProtection = { role: rolePath('batch'), tier: 'preemptible', isGuest: true, grade: () => GRADE.exempt, isForBudget: () => false, isExempt: () => true, exceedsShare: () => false };
+  expect(spares(EVICTION_RULES[rule], waitingGroup({}, taker), { ...exempt, ...protection })).toBe(stays);
 });
 
 const REPLICA = taskViewOf(guestPod('a', 'ready'));

@@ -14,8 +14,11 @@ import { serviceOfGuest, stakeOf } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Forecast, Placed } from './forecast.ts';
 
-/** What a running task, or the task of a hold, can put forward. The functions cost work. */
-export interface Claim extends Pick<TaskGroup, 'role' | 'tier' | 'isTierNamed'> {
+/**
+ * The facts that can forbid the eviction of a running task, or the end of a hold. Those that are
+ * functions are costly to compute.
+ */
+export interface VictimProtection extends Pick<TaskGroup, 'role' | 'tier' | 'isTierNamed'> {
   readonly isGuest: boolean;
   readonly grade: () => Grade;
   /** Whether a user's disruption budget needs the task. */
@@ -31,20 +34,26 @@ export interface Claim extends Pick<TaskGroup, 'role' | 'tier' | 'isTierNamed'> 
  * fair share of another role covers. Beyond the share it does, or an annotation that forbids
  * disruption would keep borrowed room from production for ever.
  */
-export function keepsFromTier(taker: TaskGroup, claim: Claim): boolean {
-  if (!preemptsByTier(taker) || claim.role === taker.role) return false;
-  if (!claim.isGuest || claim.tier !== 'preemptible') return false;
-  const least = claim.isTierNamed ? GRADE.exempt : GRADE.essential;
-  return claim.grade() >= least && !claim.exceedsShare();
+export function keepsFromTier(taker: TaskGroup, protection: VictimProtection): boolean {
+  if (!preemptsByTier(taker) || protection.role === taker.role) return false;
+  if (!protection.isGuest || protection.tier !== 'preemptible') return false;
+  const least = protection.isTierNamed ? GRADE.exempt : GRADE.essential;
+  return protection.grade() >= least && !protection.exceedsShare();
 }
 
 /** Whether the task stays, although the rule would let the taker evict it. */
-export function spares(rule: EvictionRule, taker: TaskGroup, claim: Claim): boolean {
-  if (isReclaim(rule)) return isForShare(rule) && claim.isExempt();
-  if (keepsFromTier(taker, claim)) return true;
+export function spares(
+  rule: EvictionRule,
+  taker: TaskGroup,
+  protection: VictimProtection,
+): boolean {
+  if (isReclaim(rule)) return isForShare(rule) && protection.isExempt();
+  if (keepsFromTier(taker, protection)) return true;
   // Nobody chose this rank, so it counts for no more than a share. Mezzo's own jobs yield to any.
   return (
-    taker.isRankedByDefault === true && (claim.isGuest || claim.isForBudget()) && claim.isExempt()
+    taker.isRankedByDefault === true &&
+    (protection.isGuest || protection.isForBudget()) &&
+    protection.isExempt()
   );
 }
 
@@ -59,7 +68,11 @@ export function askBook(
   return books?.in(running.pool)[question](inGrade(running, grade));
 }
 
-export function claimOfTask(forecast: Forecast, task: TaskView, isExempt: () => boolean): Claim {
+export function protectionOfTask(
+  forecast: Forecast,
+  task: TaskView,
+  isExempt: () => boolean,
+): VictimProtection {
   const { role, tier, pod } = task;
   const loss = lazy(() => forecast.essentials.judge(task));
   return {
@@ -81,12 +94,12 @@ export interface Supposed {
   readonly savesEssential?: boolean | undefined;
 }
 
-export const claimOfHold = (
+export const protectionOfHold = (
   forecast: Forecast,
   { group, agent, isWhole }: Placed,
   { grade, savesEssential }: Supposed & { readonly grade: Grade },
   isExempt: () => boolean,
-): Claim => ({
+): VictimProtection => ({
   role: group.role,
   tier: group.tier,
   isGuest: isPodSetKey(group.jobKey),
@@ -119,6 +132,11 @@ export function keepsSuccessorFromTier(
   const service = serviceOfGuest(old.pod);
   const group = { ...held.group, ...(service && { service }), isTierNamed };
   const grade = Math.max(stakeOf(old).grade, forecast.essentials.gradeOfWaiting(group)) as Grade;
-  const claim = claimOfHold(forecast, { ...held, group, isWhole: false }, { grade }, () => false);
-  return keepsFromTier(taker, claim);
+  const protection = protectionOfHold(
+    forecast,
+    { ...held, group, isWhole: false },
+    { grade },
+    () => false,
+  );
+  return keepsFromTier(taker, protection);
 }

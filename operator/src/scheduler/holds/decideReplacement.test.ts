@@ -15,7 +15,7 @@ type Kind = ReplacementState['kind'];
 const STATES: { readonly [K in Kind]: ReplacementState & { kind: K } } = {
   stopping: { kind: 'stopping' },
   vacant: { kind: 'vacant', endedMs: 1000 },
-  claimed: { kind: 'claimed', endedMs: 1000, claimedMs: 2000 },
+  pending: { kind: 'pending', endedMs: 1000, pendingMs: 2000 },
   unusable: { kind: 'unusable', endedMs: 1000 },
 };
 
@@ -82,10 +82,10 @@ interface Row {
   readonly sets?: Partial<Pick<Replacement, 'hasLeftRoom' | 'hasLapsed' | 'isForRollout'>>;
 }
 
-const all = (to: Outcome) => ({ stopping: to, vacant: to, claimed: to, unusable: to });
+const all = (to: Outcome) => ({ stopping: to, vacant: to, pending: to, unusable: to });
 const SAME = all('same');
 const ENDED = { ...SAME, stopping: 'vacant' } as const;
-const CLAIMED = { ...SAME, stopping: 'claimed', vacant: 'claimed' } as const;
+const NOW_PENDING = { ...SAME, stopping: 'pending', vacant: 'pending' } as const;
 const EXPIRED = { ...all('over'), stopping: 'vacant' } as const;
 const [LEFT, LAPSED] = [{ hasLeftRoom: true }, { hasLapsed: true }];
 
@@ -94,12 +94,12 @@ const ROWS: Readonly<Record<ReplacementEvent['kind'], readonly [Row, ...Row[]]>>
   observed: [
     { name: 'the old task is terminating', event: at(3000, { live: TERMINATING }), to: SAME },
     { name: 'the old task has ended', event: at(3000), to: ENDED },
-    { name: 'the successor is pending', event: at(11_999, { pending }), to: CLAIMED },
-    { name: 'the successor is late', event: at(12_000, { pending }), to: { ...CLAIMED, claimed: 'unusable' } },
-    { name: 'a member of a gang is late', of: MEMBER, event: at(12_000, { pending }), to: { ...CLAIMED, claimed: 'over', unusable: 'over' } },
+    { name: 'the successor is pending', event: at(11_999, { pending }), to: NOW_PENDING },
+    { name: 'the successor is late', event: at(12_000, { pending }), to: { ...NOW_PENDING, pending: 'unusable' } },
+    { name: 'a member of a gang is late', of: MEMBER, event: at(12_000, { pending }), to: { ...NOW_PENDING, pending: 'over', unusable: 'over' } },
     { name: 'a later part stops waiting', of: LATER_PART, event: at(3000), to: { ...all('vacant'), unusable: 'over' } },
-    { name: 'the node suits neither template', event: at(3000, CLOSED), to: { ...CLAIMED, unusable: 'over' } },
-    { name: 'a drained node is closed', of: { ...JOB, cause: 'drain' }, event: at(3000, CLOSED), to: CLAIMED, sets: LEFT },
+    { name: 'the node suits neither template', event: at(3000, CLOSED), to: { ...NOW_PENDING, unusable: 'over' } },
+    { name: 'a drained node is closed', of: { ...JOB, cause: 'drain' }, event: at(3000, CLOSED), to: NOW_PENDING, sets: LEFT },
     { name: 'the gang has no tasks', event: at(3000, { isGangIdle: true }), to: ENDED, sets: LEFT },
     { name: 'a guest is a victim', event: at(3000, { isVictim: true }), to: all('over') },
     { name: 'an updated task is a victim', of: JOB, event: at(3000, { isVictim: true }), to: ENDED, sets: LAPSED },

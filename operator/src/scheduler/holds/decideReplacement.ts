@@ -1,11 +1,11 @@
 /**
  *   ┌──────────┐ 1 ┌────────┐ 2 ┌─────────┐ 4 ┌──────────┐
- *   │ stopping │──►│ vacant │──►│ claimed │──►│ unusable │◄── 5, from every state
+ *   │ stopping │──►│ vacant │──►│ pending │──►│ unusable │◄── 5, from every state
  *   └──────────┘   │        │◄──│         │   └──────────┘
  *                  └────────┘ 3 └─────────┘
  *   1. The old task has ended.
  *   2. The successor is pending.
- *   3. A later part of a gang stops waiting. It claims its room when the gang starts, and again
+ *   3. A later part of a gang stops waiting. It is pending when the gang starts, and again
  *      when its Pod exists.
  *   4. The successor has not started within its time limit.
  *   5. It has failed to start in a rollout. The room stays held, because a rollback may need it.
@@ -72,7 +72,7 @@ const DEADLINES = {
   /** If the guest is not terminating by then, the eviction that Mezzo announced has failed. */
   eviction:  ['monotonicMs', ({ old, stoppedMs }, live) => old.pod.guest && live?.deleting === false ? stoppedMs + TIME_LIMITS.stepMs : Infinity],
   extraRoom: ['monotonicMs', ({ stoppedMs }, live) => live ? stoppedMs + TIME_LIMITS.stoppingMs : Infinity],
-  claim:     ['monotonicMs', ({ state }) => state.kind === 'claimed' ? state.claimedMs + TIME_LIMITS.stepMs : Infinity],
+  pending:   ['monotonicMs', ({ state }) => state.kind === 'pending' ? state.pendingMs + TIME_LIMITS.stepMs : Infinity],
   vacancy:   ['monotonicMs', (each) => vacantSinceMs(each) + maxVacantMs(each)],
   backOff:   ['wallMs',      ({ cause, dueMs = 0 }) => cause === 'failure' ? dueMs + TIME_LIMITS.stepMs : -Infinity],
   stuck:     ['wallMs',      (_, live) => live ? stuckAfterMs(live.pod) + 1 : Infinity],
@@ -168,10 +168,10 @@ function nextState(replacement: Replacement, seen: Observation): ReplacementStat
   if (state.kind === 'unusable') return { kind: 'unusable', endedMs };
   if (endedMs === undefined) return state;
   const vacant = { kind: 'vacant', endedMs } as const;
-  if (state.kind !== 'claimed')
-    return pending ? { kind: 'claimed', endedMs, claimedMs: monotonicMs } : vacant;
+  if (state.kind !== 'pending')
+    return pending ? { kind: 'pending', endedMs, pendingMs: monotonicMs } : vacant;
   if (!pending) return old.pod.guest?.gang?.part === undefined ? state : vacant;
-  return isPast('claim', replacement, seen) ? { kind: 'unusable', endedMs } : state;
+  return isPast('pending', replacement, seen) ? { kind: 'unusable', endedMs } : state;
 }
 
 /** True if Mezzo has taken the room of an evicted task, or if its successor must queue. */

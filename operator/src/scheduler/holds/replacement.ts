@@ -31,7 +31,7 @@ export const isCause = (name: string): name is keyof typeof CAUSES => Object.has
 export type ReplacementState =
   | { readonly kind: 'stopping'; readonly endedMs?: undefined }
   | { readonly kind: 'vacant'; readonly endedMs: number }
-  | { readonly kind: 'claimed'; readonly endedMs: number; readonly claimedMs: number }
+  | { readonly kind: 'pending'; readonly endedMs: number; readonly pendingMs: number }
   | { readonly kind: 'unusable'; readonly endedMs: number | undefined };
 
 /** What the search for a successor's hold has found. */

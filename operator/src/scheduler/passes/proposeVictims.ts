@@ -99,7 +99,7 @@ function searchForUpdate(tools: PlanTools, question: VictimQuestion) {
   });
 }
 
-/** True if the task's job has stopped it for good, so that no successor has a claim to its room. */
+/** True if the task's job has stopped it for good, so that no successor needs its room. */
 const isSurplus = ({ pod }: TaskView): boolean =>
   pod.metadata.annotations?.[ANNOTATION.intent] === 'kill';
 

@@ -182,7 +182,7 @@ class Placing {
     this.#input.takeTurns({
       pool,
       roles: this.#queues.rolesIn(pool),
-      ask: (role, claim) => this.#answer(role, claim, { pool, isOver }),
+      ask: (role, guaranteeRoom) => this.#answer(role, guaranteeRoom, { pool, isOver }),
       defers: (client) => this.#defers(client, pool),
       yieldsTo: (client, stage) => this.#before(client, pool, stage),
     });
@@ -247,20 +247,20 @@ class Placing {
 
   #answer(
     role: RolePath,
-    claim: Resources | undefined,
+    guaranteeRoom: Resources | undefined,
     { pool, isOver }: { readonly pool: string; readonly isOver: () => boolean },
   ): ReturnType<TurnOptions['ask']> {
     const { precedence } = this.#input;
     const isOwed = ({ line }: Cursor): boolean =>
-      !claim || !isEmpty(min(claim, line.group.resources));
+      !guaranteeRoom || !isEmpty(min(guaranteeRoom, line.group.resources));
     while (this.#queues.of(pool, role).some(isOwed)) {
       if (isOver() || this.#queues.postpones(pool, role)) return 'stop';
-      const first = claim ? undefined : this.#firstOf({ role }, pool);
+      const first = guaranteeRoom ? undefined : this.#firstOf({ role }, pool);
       const cursor = this.#queues.take(pool, role, first);
       if (this.#useTurn(cursor, pool)) return 'placed';
       if (first) return 'missed';
       // The role may have had this turn only by the rank of the task that found no place.
-      const next = claim ? undefined : this.#nextIn(pool, role)?.group;
+      const next = guaranteeRoom ? undefined : this.#nextIn(pool, role)?.group;
       if (next && (next.tier !== cursor.line.group.tier || precedence?.mayBeReclaimed(next)))
         return 'missed';
     }

@@ -50,7 +50,7 @@ export interface Division {
 export function placeGuarantees(input: PoolsInput, division: Division) {
   const { counts, guaranteed, entitled } = division;
   const inCluster = { ...input, shortDevices: [...division.pools.values()].flatMap(shortDevices) };
-  const bounds = asOneCluster(inCluster, claimants(input, counts)).ofTasks.guaranteed;
+  const bounds = asOneCluster(inCluster, eligibleTasks(input, counts)).ofTasks.guaranteed;
   const covered = (first: Counts, wanted: Counts) =>
     wholeTasks(bounds, input.demand, { first, wanted });
   const before = totalOf(guaranteed, counts);
@@ -94,7 +94,7 @@ export function placeGuarantees(input: PoolsInput, division: Division) {
  * only what the running tasks of the other sub-roles leave. Otherwise a guarantee that is met in one
  * pool would cut the shares of other roles in a second one.
  */
-function claimants({ roles, demand }: PoolsInput, counts: Counts): Counts {
+function eligibleTasks({ roles, demand }: PoolsInput, counts: Counts): Counts {
   const { specs } = guaranteedRoles(roles);
   const held = sumsByRole(classesWith(demand, ({ running }) => running));
   return (each) => {
@@ -113,7 +113,7 @@ function claimants({ roles, demand }: PoolsInput, counts: Counts): Counts {
 /**
  * Returns the tasks that a role's guarantee covers first, in two rounds. Higher priorities lead in both.
  * Running tasks go before waiting ones, and within each, those that a fair share covers anyway. So a
- * guarantee claims more than a fair share of a pool only if no other pool meets it.
+ * guarantee takes more than a fair share of a pool only if no other pool meets it.
  */
 function preferences(
   { demand: all }: PoolsInput,
@@ -144,17 +144,17 @@ export function apportionGuarantees(
 ): ReadonlyMap<string, readonly RoleSpec[]> {
   const pools = Array.from(input.pools, ([name, { capacity }]) => {
     const all = sumsIn(input, placed, name);
-    const unclaimed = subtract(capacity, all.total);
+    const notGuaranteed = subtract(capacity, all.total);
     const roles = [...rolesIn(input.roles, name)];
-    return { name, roles, unclaimed, all: all.of, before: sumsIn(input, first, name).of };
+    return { name, roles, notGuaranteed, all: all.of, before: sumsIn(input, first, name).of };
   });
   for (const [at, { path, guarantees }] of input.roles.entries()) {
     if (isEmpty(guarantees)) continue;
     const used = pools.filter(({ all }) => !isEmpty(all(path)));
     const left = subtract(guarantees, sumOf(used.map(({ all }) => all(path))));
-    for (const { name, roles, all, before, unclaimed } of used) {
+    for (const { name, roles, all, before, notGuaranteed } of used) {
       // The last pool gets the amounts that whole tasks leave over.
-      const rest = name === used.at(-1)?.name ? min(left, unclaimed) : {};
+      const rest = name === used.at(-1)?.name ? min(left, notGuaranteed) : {};
       const part = max(before(path), capTo(add(all(path), rest), guarantees));
       const own = roles[at] as RoleSpec;
       const names = { ...own.guarantees, ...guarantees };

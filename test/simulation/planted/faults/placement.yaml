@@ -188,7 +188,7 @@
 - name: shareTakesExempt
   bug: a fair share takes essential guests without consent
   file: placement/preemption/protection.ts
-  text: "isForShare(rule) && claim.isExempt()"
+  text: "isForShare(rule) && protection.isExempt()"
   replacement: "false"
   scenario: swarm
   caughtBy: essential
@@ -196,7 +196,7 @@
 - name: tierIgnoresShares
   bug: the tier production takes essential guests within the fair share of another role
   file: placement/preemption/protection.ts
-  text: "!claim.exceedsShare()"
+  text: "!protection.exceedsShare()"
   replacement: "false"
   scenario: sharing-guests
   caughtBy: loops

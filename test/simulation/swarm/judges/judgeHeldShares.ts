@@ -30,7 +30,7 @@ const SHORT = 'a role stays below its fair share';
 const NO_REFERENCE = 'no reference for the shares';
 
 /** Returns what must fit in the share. The parts of a gang count as one task of their whole size. */
-function claimOf({ scene }: View, { job, tasks }: Demand): { job: SharedJob; count: number } {
+function needOf({ scene }: View, { job, tasks }: Demand): { job: SharedJob; count: number } {
   if (tasks.every((task) => task === job)) return { job, count: tasks.length };
   const amounts = perResource((name) => sum(tasks, (task) => task.amounts[name]));
   const lacking = scene.jobs.find(
@@ -48,7 +48,7 @@ function giversFor(view: View, demand: Demand): readonly string[] {
     (giver) =>
       giver !== role &&
       policyBetween(view.scene, role, giver).reclaim === 'FairShare' &&
-      staysWithin(view, 'entitled', claimOf(view, demand), giver),
+      staysWithin(view, 'entitled', needOf(view, demand), giver),
   );
 }
 
@@ -65,7 +65,7 @@ function canReclaim(rest: Rest, view: View, demand: Demand, protections: readonl
   const givers = giversFor(view, demand);
   const mayTake = (standing: string, { task }: LivePod): boolean =>
     standing === 'borrowed' ||
-    (standing === 'entitled' && staysWithin(view, 'base', claimOf(view, demand), task?.role ?? ''));
+    (standing === 'entitled' && staysWithin(view, 'base', needOf(view, demand), task?.role ?? ''));
   const isAllowed = (victims: readonly LivePod[]): boolean =>
     protections.every(({ forbids }) => !forbids?.(victims));
   const fitsIn = (after: Scene): boolean =>
@@ -140,7 +140,7 @@ function judgePool(rest: Rest, readings: readonly (readonly View[])[], demand: D
 }
 
 /** Mezzo evicts nothing for the share of a silent framework. Source: docs/reference/framework-settings.md. */
-const mayClaimShare = (scene: Scene, { job }: Demand): boolean =>
+const mayAskForShare = (scene: Scene, { job }: Demand): boolean =>
   job.tier === 'preemptible' &&
   !isSilent(job.framework) &&
   scene.pods.some(
@@ -154,7 +154,7 @@ const mayClaimShare = (scene: Scene, { job }: Demand): boolean =>
 export function judgeHeldShares(given: Rest): readonly Verdict[] {
   const scene = chargedScene(given);
   const rest = { ...given, scene };
-  const demands = demandsOf(rest).filter((demand) => mayClaimShare(scene, demand));
+  const demands = demandsOf(rest).filter((demand) => mayAskForShare(scene, demand));
   if (demands.length === 0) return [];
   const pools = Array.from(
     Map.groupBy(scene.agents, (agent) => poolOf(agent).name),

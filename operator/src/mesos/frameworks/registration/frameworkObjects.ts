@@ -140,14 +140,14 @@ export class FrameworkObjects {
       throw new OperatorError('conflict', `the Framework of ${name} is not cached yet`);
   }
 
-  async claim(
+  async adopt(
     object: FrameworkObject,
     id: FrameworkId,
     profile: FrameworkProfile,
   ): Promise<FrameworkObject> {
     // A pending write of the former framework would restore its id.
     this.#desired.delete(`${object.metadata.namespace}/${object.metadata.name}`);
-    const claimed = await this.#options.kube.update<FrameworkObject>(FRAMEWORKS, {
+    const adopted = await this.#options.kube.update<FrameworkObject>(FRAMEWORKS, {
       ...object,
       spec: {
         ...withoutOptionalFields(object.spec),
@@ -159,7 +159,7 @@ export class FrameworkObjects {
     // apply to the new framework.
     return await this.#options.kube.update<FrameworkObject>(
       FRAMEWORKS,
-      { ...claimed, status: firstStatus(id, profile) },
+      { ...adopted, status: firstStatus(id, profile) },
       { subresource: 'status' },
     );
   }

@@ -84,7 +84,8 @@ export class Lifecycle {
     const { clock, config, registry, operations, saves } = this.#options;
     const place = placeOf(object);
     if (place === undefined || registry.find(place.id) !== undefined) return;
-    // A claim writes the spec first, so the status may still be that of the former framework.
+    // Adopting a Framework writes the spec first, so the status may still be that of the former
+    // framework.
     if (object.status?.completed === true && (object.status.id ?? place.id) !== place.id) return;
     const profile = storedProfile(object);
     const registration = newRegistration(place, profile, object, { kind: 'completed' });

@@ -18,7 +18,7 @@ export interface PlacesOptions {
   readonly registry: Pick<Registry, 'find' | 'live' | 'all'>;
   readonly objects: Pick<
     FrameworkObjects,
-    'assertReadable' | 'appliedFor' | 'assertNoneApplied' | 'claim' | 'create'
+    'assertReadable' | 'appliedFor' | 'assertNoneApplied' | 'adopt' | 'create'
   >;
   readonly pods: Pick<World['pods'], 'list'>;
   readonly lifecycle: Pick<Lifecycle, 'recover' | 'replace'>;
@@ -110,7 +110,7 @@ export class Places {
     if (free !== undefined) {
       const former = this.#ownerOf(free);
       if (former !== undefined) lifecycle.replace(former);
-      return this.#remember(await objects.claim(free, id ?? this.#newId(), profile));
+      return this.#remember(await objects.adopt(free, id ?? this.#newId(), profile));
     }
     // Mezzo stores each id that it assigns, so this one has ended, and its object has a successor.
     if (id !== undefined && ASSIGNED_ID.test(id)) return refuse('Framework has been removed');

@@ -10,32 +10,34 @@ import { isVolume, sourcesOf } from './volumeObjects.ts';
  * The resources that reservations already hold, by their status. While bindings are decided one
  * after the other, this keeps a reservation from taking the resources of one that comes later.
  */
-export class ClaimedRoom {
-  readonly #claimed: Claims;
+export class ChargedRoom {
+  readonly #charged: Charges;
   readonly #byName: Names;
 
   constructor(reservations: readonly ReservationObject[], byName: Names) {
     this.#byName = byName;
-    this.#claimed = new Map(claimsBesideVolumes(reservations));
-    for (const volume of reservations.filter(isVolume)) change(this.#claimed, volume, add, byName);
+    this.#charged = new Map(chargesBesideVolumes(reservations));
+    for (const volume of reservations.filter(isVolume)) change(this.#charged, volume, add, byName);
   }
 
-  /** Returns the claims on a parent reservation, or without `parent` on unreserved capacity. */
+  /** Returns the charges on a parent reservation, or without `parent` on unreserved capacity. */
   on(agent: string, parent: string | undefined): Resources {
-    return this.#claimed.get(keyOf(agent, parent)) ?? {};
+    return this.#charged.get(keyOf(agent, parent)) ?? {};
   }
 
-  /** Removes the claims of the reservation whose binding is decided next. */
+  /** Removes the charges of the reservation whose binding is decided next. */
   release(reservation: ReservationObject): void {
-    change(this.#claimed, reservation, subtract, this.#byName);
+    change(this.#charged, reservation, subtract, this.#byName);
   }
 }
 
-type Claims = Map<string, Resources>;
+type Charges = Map<string, Resources>;
 type Names = Pick<ReadonlySet<string>, 'has'>;
 
-/** The claims of a volume depend on which other reservations exist, so they are not carried over. */
-const claimsBesideVolumes = memoizeByRows<ReservationObject, Claims>(
+/**
+ * The charges of a volume depend on which other reservations exist, so they are not carried over.
+ */
+const chargesBesideVolumes = memoizeByRows<ReservationObject, Charges>(
   objectName,
   (all) =>
     withChanges(
@@ -45,17 +47,17 @@ const claimsBesideVolumes = memoizeByRows<ReservationObject, Claims>(
   withChanges,
 );
 
-function withChanges(former: Claims, changes: readonly RowChange<ReservationObject>[]): Claims {
-  const claims = new Map(former);
+function withChanges(former: Charges, changes: readonly RowChange<ReservationObject>[]): Charges {
+  const charges = new Map(former);
   for (const [before, now] of changes) {
-    if (before && !isVolume(before)) change(claims, before, subtract);
-    if (!isVolume(now)) change(claims, now, add);
+    if (before && !isVolume(before)) change(charges, before, subtract);
+    if (!isVolume(now)) change(charges, now, add);
   }
-  return claims;
+  return charges;
 }
 
 function change(
-  claims: Claims,
+  charges: Charges,
   reservation: ReservationObject,
   combine: typeof add,
   names?: Names,
@@ -69,7 +71,7 @@ function change(
   for (const agent of heldAgents(reservation))
     for (const { parent, amounts } of parts) {
       const key = keyOf(agent, parent);
-      claims.set(key, combine(claims.get(key) ?? {}, amounts));
+      charges.set(key, combine(charges.get(key) ?? {}, amounts));
     }
 }
 

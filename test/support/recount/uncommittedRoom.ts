@@ -16,7 +16,7 @@ import {
 } from '../../../operator/src/scheduler/obstacles/simulate.ts';
 import { isLeaving, type TaskView, taskViewOf } from '../../../operator/src/tasks/taskView.ts';
 
-export interface Claims {
+export interface Commitments {
   /** Its snapshot already charges the launches, and the room that holds have so far. */
   readonly sources: ClusterSources;
   readonly offers: readonly Offer[];
@@ -26,15 +26,15 @@ export interface Claims {
 }
 
 /** A claim is charged like a task that no guarantee can reclaim. */
-const CLAIM = { jobUid: undefined, protectedBy: 'a claim' } as const;
+const COMMITMENT = { jobUid: undefined, protectedBy: 'a claim' } as const;
 const NO_AGENT = agentId('-');
 
 /**
- * The room and quota that a group has whatever becomes of the claims of others. A task must fit now,
- * after all offers were accepted, and after the holds have also got the room of their victims.
+ * The room and quota that a group has whatever becomes of the charges of others. A task must fit
+ * now, after all offers were accepted, and after the holds have also got the room of their victims.
  */
-export class UnclaimedRoom {
-  readonly #claims: Claims;
+export class UncommittedRoom {
+  readonly #commitments: Commitments;
   readonly #group: TaskGroup;
   readonly #isInPass: boolean;
   readonly #others: readonly HoldRequest[];
@@ -52,13 +52,13 @@ export class UnclaimedRoom {
   });
 
   /** A pass may use the job's own holds, and counts the room of all ending tasks to other holds. */
-  constructor(claims: Claims, group: TaskGroup, decider: 'turn' | 'pass') {
-    const { snapshot } = claims.sources.snapshot();
-    this.#claims = claims;
+  constructor(commitments: Commitments, group: TaskGroup, decider: 'turn' | 'pass') {
+    const { snapshot } = commitments.sources.snapshot();
+    this.#commitments = commitments;
     this.#group = group;
     this.#isInPass = decider === 'pass';
-    this.#others = claims.requests.filter(({ jobKey }) => jobKey !== group.jobKey);
-    const usesOwn = this.#isInPass && this.#others.length < claims.requests.length;
+    this.#others = commitments.requests.filter(({ jobKey }) => jobKey !== group.jobKey);
+    const usesOwn = this.#isInPass && this.#others.length < commitments.requests.length;
     this.#snapshot = usesOwn ? withoutHoldsOf(snapshot, group) : snapshot;
   }
 
@@ -79,21 +79,21 @@ export class UnclaimedRoom {
   }
 
   #now(): Simulation {
-    const { sources, podSlots } = this.#claims;
+    const { sources, podSlots } = this.#commitments;
     // No hold has this holder, so each counts against the limits of its role and tier.
     return simulate(sources, this.#group, this.#snapshot, { holder: '', podSlots });
   }
 
   #withOffers(): Simulation {
     const state = this.#now();
-    for (const offer of this.#claims.offers) {
+    for (const offer of this.#commitments.offers) {
       // An offer may outlive its hold. The snapshot then no longer charges that part.
-      const holds = this.#claims.requests.filter(
+      const holds = this.#commitments.requests.filter(
         ({ agent, framework }) => agent === offer.agent && framework === offer.framework,
       );
       const held = min(offer.fromHold, sumOf(holds.map((hold) => hold.resources)));
       const resources = subtract(offer.resources, held);
-      state.putBack({ ...offer, ...CLAIM, resources, tier: this.#group.tier });
+      state.putBack({ ...offer, ...COMMITMENT, resources, tier: this.#group.tier });
     }
     return state;
   }
@@ -105,8 +105,16 @@ export class UnclaimedRoom {
       const ending = sumOf(this.#endingFor(hold).map(({ resources }) => resources));
       const resources = min(hold.needs ?? hold.resources, ending);
       const pool = poolOf(state.hostOn(agent)?.agent).name;
-      const awaited = { ...CLAIM, agent: NO_AGENT, pool, role, tier, resources, revocable: {} };
-      const holder = this.#claims.waiting.find(({ group }) => group.jobKey === jobKey);
+      const awaited = {
+        ...COMMITMENT,
+        agent: NO_AGENT,
+        pool,
+        role,
+        tier,
+        resources,
+        revocable: {},
+      };
+      const holder = this.#commitments.waiting.find(({ group }) => group.jobKey === jobKey);
       state.putBack(awaited);
       // A hold takes a Pod slot, and its waiting task counts for the rules of others.
       if (holder) state.nominate(holder.group, agent, 1);
@@ -117,7 +125,7 @@ export class UnclaimedRoom {
 
   #endingFor({ agent, victims }: HoldRequest): readonly TaskView[] {
     if (!this.#isInPass) return victims;
-    const tasks = this.#claims.sources.world.pods.byIndex('node', agent).map(taskViewOf);
+    const tasks = this.#commitments.sources.world.pods.byIndex('node', agent).map(taskViewOf);
     return [...new Set([...victims, ...tasks.filter((task) => !task.terminal && isLeaving(task))])];
   }
 }
