@@ -43,10 +43,10 @@ interface OwnerPlan extends GuestPlan {
   readonly runsOn?: readonly string[];
 }
 
-export const isRelease = ({ change: { previous, object } }: Commit): boolean =>
+export const isGuestAdmission = ({ change: { previous, object } }: Commit): boolean =>
   previous !== undefined && isGated(previous as Pod) && !isGated(object as Pod);
 
-/** Nodes, teams and their Jobs and Deployments. A released Pod is bound to its nominated node. */
+/** Nodes, teams and their Jobs and Deployments. An admitted Pod is bound to its nominated node. */
 export class GuestCluster {
   readonly api: FakeApiServer;
   readonly #lostNodes = new Set<string | undefined>();
@@ -65,7 +65,7 @@ export class GuestCluster {
     this.onPod((pod, commit) => {
       this.#owners.get(pod.metadata.uid)?.(commit);
       const node = pod.status?.nominatedNodeName;
-      if (node && isRelease(commit))
+      if (node && isGuestAdmission(commit))
         clock.setTimer(BIND_MS, () => tolerant(() => bindPod(api, keyOf(pod), node, {})));
     });
   }

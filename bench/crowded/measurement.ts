@@ -11,7 +11,7 @@ import { FakeKubeClient } from '../../test/support/fakeApi/fakeKubeClient.ts';
 import type { Commit } from '../../test/support/fakeApiServer.ts';
 import { type ConfigChanges, createTestOperator } from '../../test/support/testOperator.ts';
 import { round } from '../statistics.ts';
-import { GuestCluster, isRelease } from './guestCluster.ts';
+import { GuestCluster, isGuestAdmission } from './guestCluster.ts';
 import { OwnCore } from './ownCore.ts';
 import type { PreviewCost } from './preview.ts';
 import { StepTimes } from './threadTime.ts';
@@ -181,7 +181,7 @@ export class Measurement {
     const isStopped = deletionTimestamp && !previous?.metadata.deletionTimestamp;
     if (isStopped && pod.spec?.nodeName && commit.by.startsWith('operator'))
       this.#counts.evicted += 1;
-    if (!isRelease(commit)) return;
+    if (!isGuestAdmission(commit)) return;
     if (namespace === BYSTANDER) this.#endWait(uid);
     else this.#counts.started += 1;
   }

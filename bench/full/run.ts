@@ -72,7 +72,7 @@ export async function startUnderLoad(size: Size) {
   if (!size.bare && !size.mesosReads) load.startRounds();
   await sleep(RETENTION_MS);
   const hasSnapshot = () => size.feed || load.feedDelay.hasBegun;
-  const isSteady = () => size.bare || (hasSnapshot() && load.tasks.isReleasing);
+  const isSteady = () => size.bare || (hasSnapshot() && load.tasks.isAdmitting);
   await until("the feed's snapshot and the release of dead Pods", load, isSteady);
   step('measuring');
   return { size, front, store, place, load, operator, step };

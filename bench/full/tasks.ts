@@ -33,7 +33,7 @@ export class Tasks {
   /** The uids of the running Pods, by agent. */
   readonly running = new Map<string | undefined, Set<string | undefined>>();
   /** True once the Pod of a job's failed task has been removed. */
-  isReleasing = false;
+  isAdmitting = false;
   readonly #api: FakeApiServer;
   /** The running Pods by uid, in the order in which they will end. */
   readonly #queue = new Map<string | undefined, Pod>();
@@ -92,7 +92,7 @@ export class Tasks {
     if (fills && !filled) this.successors.occupy(slot, performance.now());
     if (filled && !fills && slot.owner !== 'short') this.successors.vacate(slot, performance.now());
     const hasFailed = status?.containerStatuses?.[0]?.state?.terminated?.exitCode === 1;
-    if (type === 'deleted' && slot.owner === 'plain' && hasFailed) this.isReleasing = true;
+    if (type === 'deleted' && slot.owner === 'plain' && hasFailed) this.isAdmitting = true;
     if (slot.owner !== 'guests') return;
     const agent = status?.nominatedNodeName;
     if (filled && !fills) setImmediate(() => api.create(PODS, nextGuest(pod, rv)));

@@ -51,7 +51,7 @@ async function measureGuests({ nodes, owners, onlyMezzo }: Flags, size: LegSize)
   const gatedPerSecond = round(perSecond);
   if (onlyMezzo) return { gatedPerSecond, gated };
   const ungated = await withoutMezzo(setup);
-  const bare = await withoutMezzo({ ...setup, releasesItself: true });
+  const bare = await withoutMezzo({ ...setup, admitsItself: true });
   return {
     gatedPerSecond,
     ungatedPerSecond: round(ungated.perSecond),

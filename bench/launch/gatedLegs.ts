@@ -27,7 +27,7 @@ const ROLE = 'bench';
 const isOnNominatedNode = ({ metadata, spec }: PodObject): boolean =>
   metadata.annotations?.[ANNOTATION.agent] === spec.nodeName;
 
-/** Measures Pods that the chart gates, the operator releases and kube-scheduler binds. */
+/** Measures Pods that the chart gates, the operator admits and kube-scheduler binds. */
 export async function throughGate(setup: GuestSetup) {
   report('gated: starts and warms up');
   const { tasks, nodes } = setup;
@@ -64,7 +64,7 @@ export async function throughGate(setup: GuestSetup) {
 
 /** Measures the same Pods on a cluster without Mezzo. */
 export async function withoutMezzo(setup: GuestSetup): Promise<Leg> {
-  report(`${setup.releasesItself ? 'bare release' : 'ungated'}: starts and warms up`);
+  report(`${setup.admitsItself ? 'bare release' : 'ungated'}: starts and warms up`);
   const cluster = await startTestCluster({ fakeNodes: setup.nodes });
   const load = new GuestLoad(cluster, setup);
   try {

@@ -24,8 +24,8 @@ export const GUEST_NAMESPACE = 'default';
 export interface GuestSetup extends LegSize {
   readonly nodes: number;
   readonly owners: number;
-  /** Whether the load itself gates, nominates and releases its Pods. */
-  readonly releasesItself?: boolean;
+  /** Whether the load itself gates, nominates and admits its Pods. */
+  readonly admitsItself?: boolean;
 }
 
 const MEASURED = 'measured';
@@ -105,16 +105,16 @@ export class GuestLoad {
     return items.map(({ metadata: { name, uid } }) => ({ ...reference, name, uid }));
   }
 
-  async #release(names: readonly string[]): Promise<void> {
+  async #admit(names: readonly string[]): Promise<void> {
     const kube = clientFor(this.#cluster);
-    const release = async ([index, name]: readonly [number, string]): Promise<void> => {
+    const admit = async ([index, name]: readonly [number, string]): Promise<void> => {
       const key = { namespace: GUEST_NAMESPACE, name };
       const status = { nominatedNodeName: `mezzo-fake-${(index % this.#setup.nodes) + 1}` };
       await kube.patch(PODS, key, 'merge', { status }, { subresource: 'status' });
       await kube.patch(PODS, key, 'merge', { spec: { schedulingGates: [] } });
     };
     try {
-      await tryEach(names.entries(), release, CONCURRENT_CREATIONS);
+      await tryEach(names.entries(), admit, CONCURRENT_CREATIONS);
     } finally {
       await kube.close();
     }
@@ -128,11 +128,11 @@ export class GuestLoad {
       },
       spec: {
         containers: [CONTAINER],
-        ...(this.#setup.releasesItself && { schedulingGates: [{ name: ADMISSION_GATE }] }),
+        ...(this.#setup.admitsItself && { schedulingGates: [{ name: ADMISSION_GATE }] }),
       },
     }));
     await createAll(this.#connection.access, podPath(GUEST_NAMESPACE), pods);
-    if (this.#setup.releasesItself) await this.#release(pods.map(({ metadata }) => metadata.name));
+    if (this.#setup.admitsItself) await this.#admit(pods.map(({ metadata }) => metadata.name));
     await untilNone('bound', async () => {
       for (const child of [this.#operator, this.#scheduler])
         if (child?.ended() !== undefined) throw new Error(await describeEnd(child));

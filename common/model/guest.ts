@@ -32,9 +32,11 @@ export const GUEST_SETTING = {
   childRequests: 'mezzo.dev/child-requests',
 } as const;
 
-/** The label of a Pod that Mezzo has released, with the value `true`. */
+/** The label of a Pod that Mezzo has admitted, with the value `true`. */
 export const ADMITTED_LABEL = 'mezzo.dev/admitted';
-/** The annotation that stores the terms of the release as JSON. Later labels do not change them. */
+/**
+ * The annotation that stores the terms of the admission as JSON. Later labels do not change them.
+ */
 export const ADMITTED_AS = 'mezzo.dev/admitted-as';
 
 /** The annotation by which an administrator lets a guest pass its role's limits, with the value `true`. */
@@ -52,7 +54,9 @@ export const DEADLINE_CREDIT = 'mezzo.dev/deadline-credit';
 /** The annotation of a Job while its deadline is extended: the `activeDeadlineSeconds` of its author. */
 export const OWN_DEADLINE = 'mezzo.dev/own-deadline-seconds';
 
-/** The agent of a released guest that counts in its role, but holds no room. No node has this name. */
+/**
+ * The agent of an admitted guest that counts in its role, but holds no room. No node has this name.
+ */
 export const NO_AGENT = '-';
 
 /** The `instance` of a guest that has no number, because Mezzo did not place it. */
@@ -115,7 +119,7 @@ export type GroupReading =
       readonly kind: 'read';
       /** The number of Pods that Kubernetes binds together; 1 if the group is no gang. */
       readonly minCount: number;
-      /** The number of Pods that Mezzo releases together. */
+      /** The number of Pods that Mezzo admits together. */
       readonly size: number;
       /** False if the group has rules that only kube-scheduler knows. */
       readonly mayBind: boolean;
@@ -176,7 +180,7 @@ export interface Guest {
   readonly evictedFor?: string | undefined;
   /** Its own setting, or else a value that follows from its PriorityClass, and may be negative. */
   readonly priority: number;
-  /** The value of Kueue's priority class, if that sets `priority`. The release records it. */
+  /** The value of Kueue's priority class, if that sets `priority`. The admission records it. */
   readonly classPriority?: number;
   readonly owner: GuestOwner;
   /** Set only if the role or the gang may depend on the owner. */
@@ -190,8 +194,8 @@ export interface Guest {
    * `ADMISSION_GATE`. The others were pending before their namespace was admitted, or lost their room.
    */
   readonly isWaiting: boolean;
-  /** When Mezzo released it; undefined if it started without Mezzo. */
-  readonly releasedAtMs?: number | undefined;
+  /** When Mezzo admitted it; undefined if it started without Mezzo. */
+  readonly admittedAtMs?: number | undefined;
   /** True if this process saw it being created with a node. Its replacement would have no gate. */
   readonly hasOwnNode: boolean;
   /** True if this process saw another client remove its gate. Limits do not apply to its start. */

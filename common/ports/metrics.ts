@@ -25,9 +25,9 @@ export interface Metrics {
   /** An instance of a job started running, `tookMs` after it became eligible to start. */
   taskRunning(tier: string, tookMs: number): void;
   /** The gate of a guest was removed, `tookMs` after the guest was placed. */
-  podReleased(tookMs: number): void;
+  podAdmitted(tookMs: number): void;
   gatedPodDeleted(ownerKind: string): void;
-  /** kube-scheduler preempted a Pod for a guest that Mezzo had released. */
+  /** kube-scheduler preempted a Pod for a guest that Mezzo had admitted. */
   kubeSchedulerPreemption(): void;
   preemption(phase: 'Intended' | 'Completed' | 'Abandoned'): void;
   move(phase: 'Intended' | 'Completed' | 'Abandoned'): void;

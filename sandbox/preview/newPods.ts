@@ -2,6 +2,8 @@
  * Stands in for the controllers and webhooks of the real cluster. A new Pod is modelled on an
  * existing Pod of its owner and not on a template, so it has what webhooks and LimitRanges add.
  */
+
+import { ADMITTED_RECORD } from '../../common/model/admittedRecord.ts';
 import {
   ADMISSION_GATE,
   ADMITTED_AS,
@@ -10,7 +12,6 @@ import {
   UNTRACKED_AT,
 } from '../../common/model/guest.ts';
 import { LABEL, PLACEHOLDER_LABEL } from '../../common/model/labels.ts';
-import { RELEASE_RECORD } from '../../common/model/releaseRecord.ts';
 import { isStandIn } from '../../common/model/standIn.ts';
 import { controllerOf } from '../../common/schema/guestOwner.ts';
 import {
@@ -28,8 +29,8 @@ export type Naming = Readonly<Record<'name' | 'ownNamespace', string>>;
 
 const CONTROLLER_MS = 50;
 const OF_FORMER_POD = new Set<string>([
-  ...RELEASE_RECORD.labels,
-  ...RELEASE_RECORD.annotations,
+  ...ADMITTED_RECORD.labels,
+  ...ADMITTED_RECORD.annotations,
   UNTRACKED_AT,
 ]);
 

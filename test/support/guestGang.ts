@@ -10,7 +10,7 @@ export const gangMember = (name: string, phase: Phase, gang: GuestGang, shape: G
 export const partOf = (name: string, minCount: number, cpus = 1): GuestGangPart => ({
   name,
   minCount,
-  template: { spec: guestPod(name, 'released', { cpus }).spec },
+  template: { spec: guestPod(name, 'admitted', { cpus }).spec },
 });
 
 /** These Pods at 100 s, under an old leader, without preemptions, holds or budgets. */

@@ -5,10 +5,10 @@ import type { Pod } from '../../common/schema/kubeObjects.ts';
 import type { GuestPod } from '../../operator/src/guests/rules/members.ts';
 import type { AdmittedAs } from '../../operator/src/tasks/admittedAs.ts';
 
-/** The life of a guest. `released` has no gate and no node, and `starting` is bound but unready. */
+/** The life of a guest. `admitted` has no gate and no node, and `starting` is bound but unready. */
 export type Phase =
   | 'gated'
-  | 'released'
+  | 'admitted'
   | 'unschedulable'
   | 'starting'
   | 'ready'
@@ -25,7 +25,7 @@ export interface GuestShape {
   readonly createdMs?: number;
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
-  /** Records a release on the Pod, with these terms. */
+  /** Records an admission on the Pod, with these terms. */
   readonly admittedAs?: Partial<AdmittedAs>;
   readonly metadata?: Partial<Pod['metadata']>;
   readonly spec?: Partial<Pod['spec']>;
@@ -37,7 +37,7 @@ const READY = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }
 const REFUSED = { type: 'PodScheduled', status: 'False', reason: 'Unschedulable' } as const;
 const STATUSES = {
   gated: { phase: 'Pending' },
-  released: { phase: 'Pending' },
+  admitted: { phase: 'Pending' },
   unschedulable: { phase: 'Pending', conditions: [REFUSED] },
   starting: { phase: 'Pending' },
   ready: READY,
@@ -59,7 +59,7 @@ export function guestPod(name: string, phase: Phase, shape: GuestShape = {}): Gu
   const { owner = 'Deployment/web', revision = 'new', cpus = 1, createdMs = 0 } = shape;
   const [kind = '', ownerName = 'unowned'] = (owner || 'Pod').split('/');
   const isGated = phase === 'gated';
-  const hasNode = !isGated && phase !== 'released' && phase !== 'unschedulable';
+  const hasNode = !isGated && phase !== 'admitted' && phase !== 'unschedulable';
   const terms = { role: 'web', tier: 'preemptible', priority: 0, set: 'set' } as const;
   const record = { ...terms, uid: name, instance: 0, at: isoTime(createdMs), ...shape.admittedAs };
   return {
@@ -91,7 +91,7 @@ export function guestPod(name: string, phase: Phase, shape: GuestShape = {}): Gu
       owner: { kind, name: ownerName },
       instance: NO_INSTANCE,
       isWaiting: isGated,
-      releasedAtMs: isGated ? undefined : createdMs,
+      admittedAtMs: isGated ? undefined : createdMs,
       hasOwnNode: false,
       isEvictable: hasNode,
       isLost: false,

@@ -213,7 +213,7 @@ export const NO_METRICS: Metrics = {
   allocationCycle() {},
   offer() {},
   launch() {},
-  podReleased() {},
+  podAdmitted() {},
   gatedPodDeleted() {},
   kubeSchedulerPreemption() {},
   taskAssigned() {},

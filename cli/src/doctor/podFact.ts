@@ -113,13 +113,13 @@ function replicaOf({ metadata, spec, status }: Pod, service: string): Replica {
 }
 
 function isPreemptible(pod: Pod, home: Home): boolean {
-  const written = recordedTermsOf(pod)?.tier ?? unreleasedTier(pod, home);
+  const written = recordedTermsOf(pod)?.tier ?? tierBeforeAdmission(pod, home);
   const tier = TIERS.find((known) => known === written) ?? 'production';
   return tier !== 'production' && evictability(pod, tier, home).isEvictable;
 }
 
 /** Returns undefined if the Pod is only counted, or if its role refuses the tier. */
-function unreleasedTier(pod: Pod, home: Home): string | undefined {
+function tierBeforeAdmission(pod: Pod, home: Home): string | undefined {
   const role = settingOf(pod, GUEST_SETTING.role) === undefined ? home.role : undefined;
   const tier = settingOf(pod, GUEST_SETTING.tier) ?? defaultTier(pod, role, home);
   return home.isAdmitted

@@ -60,7 +60,7 @@ export function obstacleOf(object: OwnerObject): string | undefined {
 
 type Terms = Pick<JobCells, 'role' | 'tier'>;
 
-function releasedTerms(pod: Pod): Terms | undefined {
+function admittedTerms(pod: Pod): Terms | undefined {
   const terms = recordedTermsOf(pod);
   return terms && { role: terms.role, tier: terms.tier };
 }
@@ -74,7 +74,7 @@ function termsOf({ object, pods }: Owner, { namespace, sets }: Surroundings): Te
   const set = sets.find(({ spec: { owner } }) =>
     owners.some(({ kind, name }) => kind === owner.kind && name === owner.name),
   );
-  const recorded = releasedTerms(newest) ?? set?.spec ?? sorted.map(releasedTerms).find(Boolean);
+  const recorded = admittedTerms(newest) ?? set?.spec ?? sorted.map(admittedTerms).find(Boolean);
   if (recorded !== undefined || !isCounted(namespace))
     return { role: recorded?.role, tier: recorded?.tier };
   const queues = parseQueues(namespace?.metadata.annotations?.[NAMESPACE_QUEUES] ?? '');

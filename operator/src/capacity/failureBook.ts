@@ -176,7 +176,7 @@ const isRetried = ({ pod, jobKey = '' }: TaskView): boolean =>
  */
 function isOvercome({ instance, agent, atMs }: Failure, succeeded: readonly Pod[]): boolean {
   // The time of an admission is rounded down to seconds.
-  const later = succeeded.filter(({ guest }) => (guest?.releasedAtMs ?? 0) + 1000 > atMs);
+  const later = succeeded.filter(({ guest }) => (guest?.admittedAtMs ?? 0) + 1000 > atMs);
   return (
     later.some(({ guest }) => guest?.instance === instance) &&
     later.some(({ spec }) => spec.nodeName === agent)

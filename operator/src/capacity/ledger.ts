@@ -83,7 +83,8 @@ export function liveTaskOf(pod: Pod): TaskView | undefined {
 
 /**
  * Returns a key that identifies one launch. The Pod name is not enough: a framework may reuse a
- * task id, and thus a Pod name, while the old Pod still exists. The launch of a guest is its release.
+ * task id, and thus a Pod name, while the old Pod still exists. The launch of a guest is its
+ * admission.
  */
 export function launchKeyOf({ guest, metadata }: Pod): string {
   const { namespace = '', name, uid, annotations } = metadata;

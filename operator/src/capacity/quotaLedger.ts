@@ -5,7 +5,7 @@
  * | kind       | promised to                                                                     |
  * |------------|---------------------------------------------------------------------------------|
  * | `hold`     | an instance with a hold                                                         |
- * | `start`    | a successor without a whole hold, or a Pod that is released without a node      |
+ * | `start`    | a successor without a whole hold, or a Pod that is admitted without a node      |
  * | `rollback` | a job whose update has made it smaller                                          |
  *
  * Under each limit, an instance counts its size less the charge of the live tasks that it replaces.

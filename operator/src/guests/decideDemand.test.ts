@@ -61,7 +61,7 @@ function demandOf({
     promised,
     parts: new Map(),
     vacancies: succession.own,
-    releasing: new Set(),
+    admitting: new Set(),
     vacated: [],
     nowMs,
   });

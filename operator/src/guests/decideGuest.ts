@@ -58,7 +58,7 @@ type Terms = Pick<Guest, 'role' | 'tier' | 'priority'>;
 
 /**
  * Returns the terms of a Pod that Mezzo did not create; undefined if no role pays for it.
- * Guarantees: only a bound Pod is evictable, and only if Mezzo released it or admits its namespace.
+ * Guarantees: only a bound Pod is evictable, and only if Mezzo admitted it or gates its namespace.
  */
 export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
   const [isGated, admitted] = [hasAdmissionGate(pod), admittedAsOf(pod)];
@@ -85,7 +85,7 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     set: admitted?.set ?? setNameOf(pod, terms, gangOf(pod, settings, facts)),
     instance: admitted?.instance ?? ordinalOf(pod, reading) ?? NO_INSTANCE,
     isWaiting: isGated || (isManaged && !fault && lacksRoom(pod, admitted)),
-    releasedAtMs: admitted && parseTime(admitted.at),
+    admittedAtMs: admitted && parseTime(admitted.at),
     hasOwnNode: facts.hasOwnNode,
     ...ungatedMark(pod, facts),
     ...(isManaged && !fault && hasNode(pod)
@@ -202,7 +202,7 @@ function decideTerms(pod: Pod, settings: Settings, facts: TermFacts): Decided {
   return { ...kept, ...uncovered, fault: { ...fault, message } };
 }
 
-/** A Pod keeps the role and tier of its release for life. */
+/** A Pod keeps the role and tier of its admission for life. */
 const UNREAD_NAMESPACE = {
   reason: 'Pending',
   message: 'waits until the operator has read its Namespace',

@@ -33,7 +33,7 @@ export interface GuestGangFacts {
   /** Whether the eviction of these members would let other work start, or the whole gang. */
   readonly wouldLetStart: (placed: readonly GuestPod[]) => boolean;
   readonly preempted: readonly Preempted[] | undefined;
-  /** The number of members without a released Pod whose room is held or being made. */
+  /** The number of members without an admitted Pod whose room is held or being made. */
   readonly promised: number;
   /** The old Pods whose room is held for their successors. */
   readonly vacated: readonly Pick<Pod, 'metadata'>[];
@@ -50,13 +50,13 @@ export interface GuestGangPlan {
   /** The gang as the scheduler sees it. A parent and its children are one only until it starts. */
   readonly gang: TaskGroup['gang'];
   readonly parts: readonly GuestPart[];
-  /** True while no member is released. Later, only room that is already held waits for a member. */
+  /** True while no member is admitted. Later, only room that is already held waits for a member. */
   readonly isForming: boolean;
   /** The number of members that do not exist yet. */
   readonly expected: number;
   /** When the room for these members is given up. */
   readonly holdUntilMs: number;
-  /** A released member for which kube-scheduler finds no node. */
+  /** An admitted member for which kube-scheduler finds no node. */
   readonly unbound?: GuestPod | undefined;
   /** True if preemptions are about to take the gang below its minimum. */
   readonly isPreempted?: boolean;
@@ -91,7 +91,7 @@ export function decideGuestGang(facts: GuestGangFacts): GuestGangPlan | undefine
   // Once enough members have finished, further Pods start alone, but in the domain of those that run.
   if (!isNeeded && (isForming || gang.topologyKey === undefined)) return undefined;
   const startMs = staying.reduce(
-    (first, { guest }) => Math.min(first, guest.releasedAtMs ?? 0),
+    (first, { guest }) => Math.min(first, guest.admittedAtMs ?? 0),
     nowMs,
   );
   const plan = {

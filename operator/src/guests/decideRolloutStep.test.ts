@@ -49,7 +49,7 @@ test.each<Row>([
   { when: '60 % of 3 replicas are 1', pods: [A, B, WAITS], spec: unavailable('60%'), step: 'evict a b' },
   { when: '25 % of 8 replicas, the default, are 2', pods: [...'abcdefg'.split('').map((name) => old(name)), WAITS], spec: { replicas: 8 }, step: 'wait' },
   { when: 'all replicas serve, and one may be unavailable', pods: [A, B, C, WAITS], spec: unavailable(1), step: 'evict a b c' },
-  { when: 'old Pods are not ready', pods: [A, old('b', 'starting'), old('c', 'released'), WAITS], step: 'evict b' },
+  { when: 'old Pods are not ready', pods: [A, old('b', 'starting'), old('c', 'admitted'), WAITS], step: 'evict b' },
   { when: 'one Pod serves', pods: [A, WAITS], spec: { replicas: 2 }, step: 'the rollout needs capacity beside the last serving Pod' },
   { when: 'nothing replaced the last victim', pods: [A, B, WAITS], beforeEviction: THREE_SERVED, step: 'the rollout has stopped' },
   { when: 'a preemption explains the missing Pod', pods: [A, B, WAITS], beforeEviction: THREE_SERVED, taken: 1, step: 'evict a b' },

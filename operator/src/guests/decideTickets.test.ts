@@ -55,7 +55,7 @@ test.each<Partial<TicketFacts> & { when: string; pods: GuestPod[]; queue: string
   { when: 'the later Pod has it already', pods: [A, B], former: had([A, 0], [B, 8]), vacancies: [vacancy(8, [A, B])], queue: 'a 0 at 1, b 8 at 2' },
   { when: 'a Pod has one of two vacancies', pods: [A], former: had([A, 9]), vacancies: [vacancy(8, [A]), vacancy(9, [A])], queue: 'a 9 at 1' },
   { when: 'a Pod may no longer take its vacancy', pods: [A, B], former: had([A, 8]), vacancies: [vacancy(8, [B])], queue: 'a 0 at 1, b 8 at 20' },
-  { when: 'that Pod is being admitted', pods: [A, B], former: had([A, 8]), releasing: new Set('a'), vacancies: [vacancy(8, [B])], queue: 'a 8 at 1, b 0 at 20' },
+  { when: 'that Pod is being admitted', pods: [A, B], former: had([A, 8]), admitting: new Set('a'), vacancies: [vacancy(8, [B])], queue: 'a 8 at 1, b 0 at 20' },
   { when: 'the first Pod has capacity elsewhere', pods: [A, B], former: had([A, 3]), promised: promised(3), vacancies: [vacancy(8, [A, B])], queue: 'a 3 at 1, b 8 at 20' },
   { when: 'its capacity is still being reserved', pods: [A, B], ...ACCUMULATES, former: had([A, 3], [B, 1]), vacancies: [vacancy(8, [A, B])], queue: 'a 8 at 1, b 3 at 2' },
   { when: 'the vacancy is too small for that exchange', pods: [A], ...ACCUMULATES, vacancies: [vacancy(8, [A], {}, 0.5)], queue: 'a 3 at 1' },
@@ -64,7 +64,7 @@ test.each<Partial<TicketFacts> & { when: string; pods: GuestPod[]; queue: string
   { when: 'a gang reserves capacity', pods: [MEMBER], ...ACCUMULATES, vacancies: [vacancy(8, [MEMBER])], queue: 'a 3 at 1' },
   { when: 'a Pod has an ordinal', pods: [NUMBERED], vacancies: [vacancy(8, [NUMBERED])], queue: 'db-1 1 at 10' },
 ])('if $when, the queue is: $queue', ({ pods, queue, ...facts }) => {
-  const nothing = { former: had(), promised: promised(), parts: new Map(), vacancies: [], releasing: new Set<string>(), vacated: [] };
+  const nothing = { former: had(), promised: promised(), parts: new Map(), vacancies: [], admitting: new Set<string>(), vacated: [] };
   const { tickets, vacated } = decideTickets({ ...nothing, members: membersAmong(pods), nowMs: 100_000, ...facts });
   expect(Array.from(tickets, ([uid, { instance, sinceMs }]) => `${uid} ${instance} at ${sinceMs / 1000}`).join(', ')).toBe(queue);
   expect(vacated).toEqual([]);

@@ -31,8 +31,8 @@ export interface TicketFacts {
   readonly vacancies: readonly OfferedVacancy[];
   /** The numbers of failed Pods. Whichever Pod takes one counts as that Pod's retry. */
   readonly failed?: readonly number[] | undefined;
-  /** The uids of the Pods that are being released. They keep their numbers. */
-  readonly releasing: ReadonlySet<string | undefined>;
+  /** The uids of the Pods that are being admitted. They keep their numbers. */
+  readonly admitting: ReadonlySet<string | undefined>;
   /** The `sinceMs` of Pods that were deleted while they waited, oldest first. */
   readonly vacated: readonly number[];
   readonly nowMs: number;
@@ -88,7 +88,7 @@ export function decideTickets(facts: TicketFacts): Tickets {
  * next Pod.
  */
 function inVacancies(queue: readonly Ticket[], facts: TicketFacts): readonly Ticket[] {
-  const { vacancies, promised, releasing } = facts;
+  const { vacancies, promised, admitting } = facts;
   if (vacancies.length === 0) return queue;
   const takers = new Map(vacancies.map((vacancy) => [vacancy.instance, new Set(vacancy.takers)]));
   const partial = new Set(facts.partial);
@@ -96,7 +96,7 @@ function inVacancies(queue: readonly Ticket[], facts: TicketFacts): readonly Tic
   const isFixed = (ticket: Ticket): boolean =>
     ordinalOf(ticket.pod) !== undefined ||
     (promised.has(ticket.instance) && !accumulates(ticket)) ||
-    releasing.has(ticket.pod.metadata.uid);
+    admitting.has(ticket.pod.metadata.uid);
   const checked = queue.map((ticket) =>
     !isFixed(ticket) && takers.get(ticket.instance)?.has(ticket.pod) === false
       ? { ...ticket, instance: NO_INSTANCE }

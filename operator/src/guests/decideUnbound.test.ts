@@ -16,7 +16,7 @@ interface Row extends Partial<NodeFacts> {
   readonly phase?: Phase;
   readonly shape?: GuestShape;
   readonly isLimited?: boolean;
-  /** Since the release. */
+  /** Since the admission. */
   readonly seconds?: number;
   readonly kind: UnboundStep['kind'] | undefined;
 }
@@ -25,8 +25,8 @@ interface Row extends Partial<NodeFacts> {
 test.each<Row>([
   { when: 'it is bound', phase: 'starting', shape: { spec: { schedulerName: 'volcano' } }, kind: undefined },
   { when: 'it holds no capacity', shape: { annotations: { [ANNOTATION.agent]: NO_AGENT } }, kind: undefined },
-  { when: 'kube-scheduler has not tried it', phase: 'released', kind: undefined },
-  { when: 'it has another scheduler', phase: 'released', shape: { spec: { schedulerName: 'volcano' } }, kind: 'leaveNode' },
+  { when: 'kube-scheduler has not tried it', phase: 'admitted', kind: undefined },
+  { when: 'it has another scheduler', phase: 'admitted', shape: { spec: { schedulerName: 'volcano' } }, kind: 'leaveNode' },
   { when: 'it has been refused for 29 s', seconds: 29, kind: 'keep' },
   { when: 'it has been refused for 30 s', seconds: 30, kind: 'leaveNode' },
   { when: 'a blocking Pod fills its node', seconds: 30, hasStandIn: true, kind: 'keep' },

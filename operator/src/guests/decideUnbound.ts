@@ -8,7 +8,7 @@ import { isUnschedulable } from '../tasks/unschedulable.ts';
 import type { GuestPod } from './rules/members.ts';
 import { isIrreplaceable, isSchedulersVictim } from './rules/nominations.ts';
 
-/** The state of the node on which a released Pod is charged. */
+/** The state of the node on which an admitted Pod is charged. */
 export interface NodeFacts {
   readonly pods: readonly Pod[];
   /** True if a stand-in makes the node look fuller to kube-scheduler than it will be. */
@@ -37,7 +37,7 @@ export type UnboundStep =
 export const BIND_PATIENCE_MS = 30_000;
 const CHECK_MS = 2_000;
 
-/** Decides what becomes of the room of a released guest that has no node. The first rule wins. */
+/** Decides what becomes of the room of an admitted guest that has no node. The first rule wins. */
 export function decideUnbound(pod: GuestPod, facts: UnboundFacts): UnboundStep | undefined {
   const { nowMs } = facts;
   if (!isUnbound(pod) || pod.metadata.annotations?.[ANNOTATION.agent] === NO_AGENT)
@@ -51,7 +51,7 @@ export function decideUnbound(pod: GuestPod, facts: UnboundFacts): UnboundStep |
   // kube-scheduler may bind a waiting Pod above a limit, and only an eviction could undo that.
   if (!hasRoom)
     return { kind: isIrreplaceable(pod) && facts.isLimited() ? 'leaveNode' : 'waitAgain' };
-  if (hasStandIn || nowMs < (pod.guest.releasedAtMs ?? 0) + BIND_PATIENCE_MS) return keep;
+  if (hasStandIn || nowMs < (pod.guest.admittedAtMs ?? 0) + BIND_PATIENCE_MS) return keep;
   // Mezzo does not know the obstacle, so it would only choose the same node or victims again.
   return { kind: 'leaveNode' };
 }

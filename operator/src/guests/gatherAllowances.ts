@@ -22,7 +22,7 @@ type Sources = RoleSources & Pick<World, 'pods' | 'podSets' | 'hasSynced'>;
 /**
  * Reads what decides whether a closed role pays for a Pod. `former` is its cached version.
  *
- * Only a Pod that Mezzo has released records its role. For any other Pod a label proves nothing, so
+ * Only a Pod that Mezzo has admitted records its role. For any other Pod a label proves nothing, so
  * it counts as older than the closing in two cases only: this process has charged it to the role, or
  * the last operator that wrote the Role's status did not close roles yet.
  */

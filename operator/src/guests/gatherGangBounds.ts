@@ -36,7 +36,7 @@ interface Whereabouts {
   readonly nodes?: readonly Node[];
 }
 
-/** Reads what the nodes, and the places of its released members, allow a gang of guests. */
+/** Reads what the nodes, and the places of its admitted members, allow a gang of guests. */
 export function gatherGangBounds(
   world: World,
   plan: GuestGangPlan,

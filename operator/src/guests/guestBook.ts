@@ -103,13 +103,13 @@ export const GUEST_INDEXERS = {
   /** The live Pods that expect children, by namespace. */
   parents: (pod: Pod) =>
     pod.guest?.gang?.childResources && isLive(pod) ? [pod.metadata.namespace ?? ''] : [],
-  /** Guests without a node, as `gated` or `released`. */
+  /** Guests without a node, as `gated` or `admitted`. */
   unboundGuest: ({ guest, spec, metadata }: Pod) => {
     if (guest === undefined || spec.nodeName || metadata.deletionTimestamp) return [];
     if (guest.isWaiting) return ['gated'];
-    return guest.releasedAtMs === undefined ? [] : ['released'];
+    return guest.admittedAtMs === undefined ? [] : ['admitted'];
   },
-  /** The guests that were released without a node, and still wait. */
+  /** The guests that were admitted without a node, and still wait. */
   [UNPLACED]: (pod: Pod) =>
     pod.guest?.isWaiting && isLive(pod) && admittedAsOf(pod)?.unplaced ? [UNPLACED] : [],
   /** The objects whose changes may change the terms of a Pod. */
@@ -254,7 +254,7 @@ function parentOf({ pods }: Sources, child: Pod, reading = child.guest?.reading)
 const OF_TASKS: ReadonlySet<string> = new Set([...Object.values(ANNOTATION), ADMITTED_AS]);
 const OF_GATED: readonly string[] = [ANNOTATION.priority];
 const OF_COUNTED = [...OF_GATED, ANNOTATION.endedFirst, ANNOTATION.resources];
-const OF_RELEASED = [...OF_COUNTED, ADMITTED_AS, ANNOTATION.agent, ANNOTATION.reserved];
+const OF_ADMITTED = [...OF_COUNTED, ADMITTED_AS, ANNOTATION.agent, ANNOTATION.reserved];
 
 /**
  * Leaves out the annotations of tasks that Mezzo cannot have written, such as `mezzo.dev/lost`. A
@@ -262,7 +262,7 @@ const OF_RELEASED = [...OF_COUNTED, ADMITTED_AS, ANNOTATION.agent, ANNOTATION.re
  */
 function annotationsOf(pod: Pod, guest: Guest): Record<string, string> {
   const { annotations = {} } = pod.metadata;
-  const ungated = guest.releasedAtMs === undefined ? OF_COUNTED : OF_RELEASED;
+  const ungated = guest.admittedAtMs === undefined ? OF_COUNTED : OF_ADMITTED;
   const valid = hasAdmissionGate(pod) ? OF_GATED : ungated;
   const kept = Object.entries(annotations).filter(
     ([key]) => !OF_TASKS.has(key) || valid.includes(key),

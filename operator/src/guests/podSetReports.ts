@@ -34,7 +34,7 @@ export interface ReportOptions
 
 type Options = ReportOptions & Pick<ExplainSources, 'whyRolloutWaits'>;
 
-/** A Pod that has room is reported only after this time, and not while releases are under way. */
+/** A Pod that has room is reported only after this time, and not while admissions are under way. */
 const OFFER_PATIENCE_MS = 10_000;
 /** A Pod is reported once another scheduler has not bound it for this long. */
 export const OTHER_SCHEDULER_MS = 10_000;
@@ -132,7 +132,7 @@ export class PodSetReports {
       this.events.report(pod, { reason: 'PodSetRefused', message }, 'store');
   }
 
-  /** Reports that a Pod which was gated has lost its gate, unless Mezzo has released it. */
+  /** Reports that a Pod which was gated has lost its gate, unless Mezzo has admitted it. */
   reportGateRemoved(pod: Pod): void {
     if (hasAdmissionGate(pod) || admittedAsOf(pod) !== undefined) return;
     const message = `another client removed the gate ${ADMISSION_GATE}, so the Pod no longer waits for its role's share or limit`;
@@ -197,13 +197,13 @@ function whySizeIsUnclear(pods: readonly GuestPod[]): string | undefined {
 }
 
 function whyNotBound(pod: GuestPod, nowMs: number): string | undefined {
-  const { role, releasedAtMs = 0 } = pod.guest;
+  const { role, admittedAtMs = 0 } = pod.guest;
   const counts = `it counts in role \`${role}\``;
   if (hasOtherScheduler(pod))
-    return nowMs < releasedAtMs + OTHER_SCHEDULER_MS
+    return nowMs < admittedAtMs + OTHER_SCHEDULER_MS
       ? undefined
       : `Mezzo has admitted the Pod, but its scheduler ${pod.spec.schedulerName} has not bound it; check that this scheduler runs; ${counts}, and has no reserved capacity`;
-  if (podGroupOf(pod) && !isUnschedulable(pod) && nowMs >= releasedAtMs + OTHER_SCHEDULER_MS)
+  if (podGroupOf(pod) && !isUnschedulable(pod) && nowMs >= admittedAtMs + OTHER_SCHEDULER_MS)
     return `Mezzo has admitted the Pod, but kube-scheduler waits until PodGroup ${podGroupOf(pod)} has its minimum of Pods, and none of them has a gate; ${counts}`;
   if (!isUnschedulable(pod) || agentOfPod(pod) !== NO_AGENT) return undefined;
   return `Mezzo has admitted the Pod, but kube-scheduler finds no node for it (see FailedScheduling); ${counts} while kube-scheduler keeps trying, and has given up its capacity`;

@@ -12,7 +12,7 @@ import type { PodSetQueue } from './podSetQueues.ts';
 import type { RolloutOptions } from './stuckRollouts.ts';
 
 /**
- * Kubernetes lets nobody change the pin of a released Pod, but the Pod has never run, and its
+ * Kubernetes lets nobody change the pin of an admitted Pod, but the Pod has never run, and its
  * replacement gets a gate. So Mezzo evicts a waiting Pod that only its pin keeps from free room.
  */
 export async function replacePinned(options: RolloutOptions, { pending }: PodSetQueue) {

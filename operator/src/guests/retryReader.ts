@@ -26,7 +26,7 @@ const isPlaced = (pod: Pod): boolean =>
   isOfJobOrGang(pod) &&
   isLive(pod) &&
   (pod.guest?.isEvictable === true ||
-    (pod.guest?.releasedAtMs !== undefined && Boolean(pod.spec.nodeName)));
+    (pod.guest?.admittedAtMs !== undefined && Boolean(pod.spec.nodeName)));
 const factsOf = (pod: Pod) => `${pod.guest?.set} ${byGangOwner(pod)}`;
 
 /**

@@ -108,8 +108,8 @@ export class RunLimits implements Controller {
     if (startMs === undefined || (!owner && maxRunSecondsOf(pod) === undefined)) return [];
     if (!isRunning && kind !== 'added') return [];
     const endMs = killRequestedMs(pod) ?? timeOf(exitOf(pod)?.finishedAt) ?? startMs;
-    // The clock of a node may be wrong, but the Pod started between its release and now.
-    const sinceMs = Math.max(startMs, pod.guest?.releasedAtMs ?? 0);
+    // The clock of a node may be wrong, but the Pod started between its admission and now.
+    const sinceMs = Math.max(startMs, pod.guest?.admittedAtMs ?? 0);
     const run = { pod, startMs: Math.min(sinceMs, clock.nowMs()) };
     this.#runs.set(key, runs.set(uid, { ...run, endMs: isRunning ? undefined : endMs }));
     return [key];
@@ -169,7 +169,7 @@ export class RunLimits implements Controller {
         limited,
         'write its value as a positive number without a unit, such as "600"',
       );
-    const maxSeconds = Math.max(limited.maxSeconds, ...this.#limitsAtRelease(limited, runs));
+    const maxSeconds = Math.max(limited.maxSeconds, ...this.#limitsWhenAdmitted(limited, runs));
     const seconds = decideRunSeconds(object, runs, nowMs);
     const isRunning = runs.some(({ endMs }) => endMs === undefined) && !isStopped(object);
     if (isRunning && seconds >= maxSeconds)
@@ -181,8 +181,10 @@ export class RunLimits implements Controller {
     return isRunning ? Math.min(leftMs, LONGEST_DELAY_MS) : undefined;
   }
 
-  /** Returns the limits with which the running Pods were released. A later, lower label spares them. */
-  #limitsAtRelease({ ref }: Limited, runs: readonly PodRun[]): ReadonlySet<number> {
+  /**
+   * Returns the limits with which the running Pods were admitted. A later, lower label spares them.
+   */
+  #limitsWhenAdmitted({ ref }: Limited, runs: readonly PodRun[]): ReadonlySet<number> {
     const running = runs.filter(({ endMs }) => endMs === undefined);
     return new Set(
       running.flatMap(({ pod }) => {

@@ -14,7 +14,7 @@ import { isSchedulersVictim } from './rules/nominations.ts';
 
 interface Sighting {
   readonly victim: Pod;
-  /** The released guests of a higher Pod priority that had no node when the victim was chosen. */
+  /** The admitted guests of a higher Pod priority that had no node when the victim was chosen. */
   readonly suspects: readonly Pod[];
   readonly untilMs: number;
 }
@@ -25,8 +25,8 @@ const NOMINATION_MS = 10_000;
 const MAX_SIGHTINGS = 1_000;
 
 /**
- * Records the Pods that kube-scheduler preempts for a released guest. It does so by PriorityClass,
- * if the guest's room is taken between its release and its binding.
+ * Records the Pods that kube-scheduler preempts for an admitted guest. It does so by PriorityClass,
+ * if the guest's room is taken between its admission and its binding.
  */
 export function createSchedulerVictimRecorder(tools: RecordTools): Controller {
   const { world, clock } = tools;
@@ -34,7 +34,7 @@ export function createSchedulerVictimRecorder(tools: RecordTools): Controller {
   const see = (victim: Pod): readonly string[] => {
     const isExpendable = givesWay(victim) || chargedTaskOf(victim) === undefined;
     const suspects = world.pods
-      .byIndex('unboundGuest', 'released')
+      .byIndex('unboundGuest', 'admitted')
       .filter((pod) => !(isExpendable && admittedAsOf(pod)?.unplaced))
       .filter(({ spec }) => (spec.priority ?? 0) > (victim.spec.priority ?? 0));
     if (suspects.length === 0) return [];

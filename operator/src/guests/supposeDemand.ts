@@ -50,7 +50,7 @@ const WITHOUT_HISTORY = {
   staying: [],
   former: new Map<string, never>(),
   promised: new Map<number, never>(),
-  releasing: new Set<never>(),
+  admitting: new Set<never>(),
   vacancies: [],
   vacated: [],
   gathering: undefined,

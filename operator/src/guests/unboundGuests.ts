@@ -26,7 +26,7 @@ import type { GuestTools } from './guestTools.ts';
 import { decideBindings } from './podGroups/decidePodGroup.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
 import type { GuestPod } from './rules/members.ts';
-import { needsOf, releasedPod } from './rules/needs.ts';
+import { asAdmittedGuest, needsOf } from './rules/needs.ts';
 import { POD_GROUP, podGroupKeysOf } from './rules/podGroups.ts';
 
 export interface UnboundOptions extends GuestTools {
@@ -53,7 +53,7 @@ export class UnboundGuests {
     });
   }
 
-  /** Takes the room from the released Pods that will not be bound there. */
+  /** Takes the room from the admitted Pods that will not be bound there. */
   readonly freeRoom = async ({ unbound }: PodSetQueue): Promise<void> => {
     const { kube, recorder } = this.#options;
     const due = unbound.filter((pod) => this.stepOf(pod) !== undefined);
@@ -78,7 +78,10 @@ export class UnboundGuests {
     });
   };
 
-  /** Binds the released Pods that kube-scheduler ignores, because others of their PodGroup are gated. */
+  /**
+   * Binds the admitted Pods that kube-scheduler ignores, because others of their PodGroup are
+   * gated.
+   */
   readonly bindGroups = async ({ unbound }: PodSetQueue): Promise<void> => {
     const { world, kube, clock } = this.#options;
     const canStart = (pod: GuestPod): boolean => {
@@ -92,17 +95,17 @@ export class UnboundGuests {
     await tryEach(due, (pod) => kube.bind(keyOf(pod), taskViewOf(pod).agent, { uid: uidOf(pod) }));
   };
 
-  /** Releases the Pods of other schedulers without an agent, as far as their role's limits allow. */
+  /** Admits the Pods of other schedulers without an agent, as far as their role's limits allow. */
   readonly passOn = ({ blocked, tickets, unbound: earlier }: PodSetQueue): Promise<void> => {
     const { launcher, clock, consumption } = this.#options;
     const due = [...blocked.keys()].filter((pod) => blocked.get(pod) === AWAITS_QUOTA);
     if (due.length === 0) return Promise.resolve();
-    const releasing = new Set(launcher.assumed().map(uidOf));
-    const isReleasing = (pod: GuestPod): boolean => releasing.has(uidOf(pod));
+    const admitting = new Set(launcher.assumed().map(uidOf));
+    const isAdmitting = (pod: GuestPod): boolean => admitting.has(uidOf(pod));
     const limits = consumption();
-    const released = [...earlier, ...due.filter(isReleasing)];
-    let unbound = sumOf(released.map((pod) => taskViewOf(pod).resources));
-    for (const pod of due.filter((each) => !isReleasing(each))) {
+    const admitted = [...earlier, ...due.filter(isAdmitting)];
+    let unbound = sumOf(admitted.map((pod) => taskViewOf(pod).resources));
+    for (const pod of due.filter((each) => !isAdmitting(each))) {
       const task = taskViewOf(pod);
       if (!fitsLimits(limits, task)) break;
       const { instance = 0 } = tickets.get(uidOf(pod)) ?? {};
@@ -110,13 +113,13 @@ export class UnboundGuests {
       // Pods without a node are charged in the default pool, but may be bound in any other.
       const hasQuota = (pool: string): boolean =>
         fitsLimits(limits, task, { pool, unbound: pool === DEFAULT_POOL.name ? {} : unbound });
-      const recorded = releasedPod(pod, { instance, group }, clock.nowMs());
+      const recorded = asAdmittedGuest(pod, { instance, group }, clock.nowMs());
       const placed = pinUnplaced(this.#options, recorded, group, hasQuota);
       if (placed === undefined) continue;
       unbound = add(unbound, task.resources);
       const annotations = { ...placed.metadata.annotations, [ANNOTATION.agent]: NO_AGENT };
       const launch = { ...placed, metadata: { ...placed.metadata, annotations } };
-      // A failed release leaves the Pod gated, so the next reconcile tries again.
+      // A failed admission leaves the Pod gated, so the next reconcile tries again.
       launcher.launch({ task: taskId(uidOf(pod)), pod: launch }, () => undefined);
     }
     return Promise.resolve();

@@ -41,7 +41,7 @@ export function wireLauncher(options: Options, later: () => Later): LaunchQueue 
     signal,
     retentionMs: config.retentionMs,
     observe: options.observePod,
-    onReleased: (tookMs) => metrics.podReleased(tookMs),
+    onAdmitted: (tookMs) => metrics.podAdmitted(tookMs),
     cached: (pod) => world.pods.get(pod.metadata),
     hasLostRoom: (pod) => hasLostRoom({ world, allocation: later().loop.state }, pod),
     whyClosed: (pod) => refusalByWindow(world, pod, clock.nowMs()),

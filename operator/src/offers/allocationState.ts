@@ -156,7 +156,7 @@ export class AllocationState {
     this.#parts.agentCache.watch(watcher);
   }
 
-  /** The Pods that are being created or released. */
+  /** The Pods that are being created or admitted. */
   launches(): readonly Pod[] {
     return this.#parts.options.launcher.assumed();
   }

@@ -144,7 +144,7 @@ function creditPod(sums: Sums, pod: Pod): void {
 }
 
 const isChargedGuest = ({ guest, spec }: Pod): boolean =>
-  guest !== undefined && (guest.releasedAtMs !== undefined || Boolean(spec.nodeName));
+  guest !== undefined && (guest.admittedAtMs !== undefined || Boolean(spec.nodeName));
 
 /** Returns the amount that a container requests or, during a resize, still holds. */
 function countedOf(

@@ -118,7 +118,7 @@ export class Operations {
     });
   }
 
-  /** Creates or releases the Pod of a task that has been given its room. */
+  /** Creates or admits the Pod of a task that has been given its room. */
   start(
     launch: LaunchRequest,
     { agent, reserved, inherits, judge }: Place,

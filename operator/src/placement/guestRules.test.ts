@@ -31,7 +31,7 @@ const requiring = (nodeSelectorTerms: readonly NodeSelectorTerm[]) => ({
     nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } },
   },
 });
-const released = (pin?: object[]) => ({
+const admitted = (pin?: object[]) => ({
   metadata: {
     ...podWith({}).metadata,
     annotations: { [ADMITTED_AS]: JSON.stringify({ ...TERMS, pin }) },
@@ -45,7 +45,7 @@ test.each<{ when: string; has: NodeSelectorTerm[]; pin?: object[]; wrote?: NodeS
   { when: 'the pin ends each of its terms', has: [{ matchExpressions: [OWN, OWN, PIN] }, { ...BY_NAME, matchExpressions: [PIN] }], pin: [PIN], wrote: [{ matchExpressions: [OWN, OWN] }, BY_NAME] },
   { when: 'one of its terms is empty', has: [{}, { matchExpressions: [OWN, PIN] }], pin: [PIN], wrote: [{}, { matchExpressions: [OWN] }] },
 ])("the node affinity that a guest's author wrote if $when", ({ has, pin, wrote }) => {
-  const { constraints, placement } = guestRulesOf(podWith(requiring(has), released(pin)));
+  const { constraints, placement } = guestRulesOf(podWith(requiring(has), admitted(pin)));
   expect([constraints, placement.nodeAffinity]).toEqual([[], wrote]);
 });
 
@@ -57,7 +57,7 @@ test("a guest's list of pools is a constraint", () => {
 
 // biome-ignore format: a table
 test.each<[string, Pod, boolean]>([
-  ['its pin', podWith(requiring([{ matchExpressions: [PIN] }]), released([PIN])), true],
+  ['its pin', podWith(requiring([{ matchExpressions: [PIN] }]), admitted([PIN])), true],
   ['empty rules', podWith({ nodeSelector: {}, tolerations: [] }), true],
   ['its size', podWith({ containers: [{ name: 'c', resources: { requests: { cpu: '1' } } }] }), false],
   ['a node selector', podWith({ nodeSelector: { disk: 'ssd' } }), false],

@@ -8,7 +8,9 @@ import { seenPodOf } from './seenPod.ts';
 export const poolListOf = ({ guest }: Pod): readonly PlacementConstraint[] =>
   guest?.pools === undefined ? [] : [inPools(guest.pools)];
 
-/** Returns the rules of a guest as its author wrote them: without the pin that its release added. */
+/**
+ * Returns the rules of a guest as its author wrote them: without the pin that its admission added.
+ */
 export function guestRulesOf(pod: Pod): Required<Pick<TaskGroup, 'constraints' | 'placement'>> {
   const constraints = poolListOf(pod);
   const { placement } = seenPodOf(pod);

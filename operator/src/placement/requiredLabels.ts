@@ -9,7 +9,7 @@ import { holds } from './podRules/nodeSelector.ts';
 
 type Labels = Pool['selector'];
 
-/** While its release is in flight, a Pod has its pin only in the record. */
+/** While its admission is in flight, a Pod has its pin only in the record. */
 const termsOf = (pod: Pod) =>
   pinnedAffinity(pod, admittedAsOf(pod)?.pin ?? []).requiredDuringSchedulingIgnoredDuringExecution
     .nodeSelectorTerms;

@@ -23,7 +23,7 @@ const AdmittedAs = z.object({
   gangSize: z.int().min(1).optional(),
   /** Kueue's limit on the run time of the owner; 0 if it had none. Unset if the owner was not read. */
   maxRunSeconds: z.int().min(0).optional(),
-  /** The requirements that the release adds to each term of the Pod's node affinity. */
+  /** The requirements that the admission adds to each term of the Pod's node affinity. */
   pin: z
     .array(
       z.object({
@@ -36,13 +36,13 @@ const AdmittedAs = z.object({
     .optional(),
 });
 
-/** The terms on which a guest was released: the value of `ADMITTED_AS`. */
+/** The terms on which a guest was admitted: the value of `ADMITTED_AS`. */
 export type AdmittedAs = z.infer<typeof AdmittedAs>;
 
 export const hasAdmissionGate = ({ spec }: Pod): boolean =>
   spec.schedulingGates?.some(({ name }) => name === ADMISSION_GATE) === true;
 
-/** Returns the terms of a Pod's release; undefined if Mezzo has not released this Pod. */
+/** Returns the terms of a Pod's admission; undefined if Mezzo has not admitted this Pod. */
 export function admittedAsOf(pod: Pod): AdmittedAs | undefined {
   const text = pod.metadata.annotations?.[ADMITTED_AS];
   if (text === undefined || hasAdmissionGate(pod)) return undefined;

@@ -19,7 +19,7 @@ export const agentOfPod = (pod: Pod): string | undefined =>
 
 /**
  * Returns the agent that Mezzo chose. Applies only to Pods that a job owns, because the job stops
- * such Pods if they are not bound in time, and to released guests, which may be bound at any time.
+ * such Pods if they are not bound in time, and to admitted guests, which may be bound at any time.
  * kube-scheduler may nominate another node for a guest.
  */
 function chosenAgentOf(pod: Pod): string | undefined {

@@ -22,15 +22,15 @@ const SLOT = /-(\d+)-(\d+)$/;
  *
  * Uses the Pod's owner and name, because they cannot change, whereas users can edit labels. Labels
  * are used only for a Pod without an owner, as after `kubectl delete --cascade=orphan`. The job of
- * a guest is its PodSet, once the guest is released or bound.
+ * a guest is its PodSet, once the guest is admitted or bound.
  */
 export function jobOfPod(pod: Pod): JobOfPod | undefined {
   const { name: podName, namespace = '', labels = {} } = pod.metadata;
   if (pod.guest !== undefined) {
-    const { set, instance, releasedAtMs, isWaiting } = pod.guest;
+    const { set, instance, admittedAtMs, isWaiting } = pod.guest;
     const key = podSetKeyOf(namespace, set);
     // Mezzo gives a DaemonSet's Pod no room, so it becomes a task only when it is bound.
-    const hasRoom = releasedAtMs !== undefined && !isWaiting && daemonNodeOf(pod) === undefined;
+    const hasRoom = admittedAtMs !== undefined && !isWaiting && daemonNodeOf(pod) === undefined;
     const isPlaced = hasRoom || Boolean(pod.spec.nodeName);
     return isPlaced ? { key, uid: key, instance, generation: 0 } : undefined;
   }

@@ -13,19 +13,19 @@ import { toOperatorError } from '../../../common/system/errors.ts';
 import { FairSemaphore } from '../../../common/system/fairSemaphore.ts';
 import type { Inherited } from '../allocator/types.ts';
 import { type AdmissionEffect, AdmissionEffects } from './admissionEffects.ts';
+import { admitGuest, type HandOver } from './admitGuest.ts';
 import { AssumedPods, jobUidOf } from './assumedPods.ts';
 import { dryRunPod } from './dryRunPod.ts';
 import { isNodeRefused } from './isNodeRefused.ts';
 import { jobOfPod } from './jobOfPod.ts';
 import { type LaunchFailure, refusalOfCreate } from './launchFailure.ts';
-import { type HandOver, releaseGuest } from './releaseGuest.ts';
 import { annotatedResources } from './taskView.ts';
 
 type Judge = (pod: Pod, effect: AdmissionEffect) => Result<Pod, LaunchFailure>;
 
 export interface Launch {
   readonly task: TaskId;
-  /** The complete Pod, including `spec.nodeName`. A guest exists already, and is released. */
+  /** The complete Pod, including `spec.nodeName`. A guest exists already, and is admitted. */
   readonly pod: Pod;
   /**
    * Resources that defaults and webhooks will add to the Pod's requests. The ledger counts them
@@ -107,10 +107,10 @@ export interface LauncherOptions {
    * How long to remember an unanswered create request. Must exceed the longest possible request.
    */
   readonly retentionMs: number;
-  /** Called when a guest was released, with the time since its launch. */
-  readonly onReleased?: (tookMs: number) => void;
+  /** Called when a guest was admitted, with the time since its launch. */
+  readonly onAdmitted?: (tookMs: number) => void;
   readonly standIns?: HandOver | undefined;
-  /** Returns the Pod to create or release, once it may start. The ledger counts it meanwhile. */
+  /** Returns the Pod to create or admit, once it may start. The ledger counts it meanwhile. */
   readonly prepare?: ((pod: Pod) => Promise<Pod>) | undefined;
 }
 
@@ -261,22 +261,22 @@ async function started(
   { assumed, places }: Queue,
 ): Promise<LaunchResult> {
   const launch = options.prepare ? { ...given, pod: await options.prepare(given.pod) } : given;
-  if (launch.pod.guest !== undefined) return await released(options, launch.pod, places);
+  if (launch.pod.guest !== undefined) return await launchGuest(options, launch.pod, places);
   if (launch.instead === undefined) return await attempt(options, launch, places);
   const failure = await launch.instead(launch.pod, (rest) => assumed.add(rest));
   return failure === undefined ? { kind: 'created', pod: launch.pod } : { kind: 'failed', failure };
 }
 
-async function released(
+async function launchGuest(
   options: LauncherOptions,
   pod: Pod,
   places: FairSemaphore,
 ): Promise<LaunchResult> {
   const startedMs = options.clock.monotonicMs();
-  const outcome = await releaseGuest(options, pod, places);
+  const outcome = await admitGuest(options, pod, places);
   if (outcome === 'stopped') return { kind: 'stopped' };
-  if (outcome !== 'released') return { kind: 'failed', failure: outcome };
-  options.onReleased?.(options.clock.monotonicMs() - startedMs);
+  if (outcome !== 'admitted') return { kind: 'failed', failure: outcome };
+  options.onAdmitted?.(options.clock.monotonicMs() - startedMs);
   return { kind: 'created', pod };
 }
 

@@ -23,7 +23,10 @@ export function pinnedAffinity({ spec }: Pod, pin: Pin) {
 const termsOf = ({ metadata }: Pod) =>
   JSON.parse(metadata.annotations?.[ADMITTED_AS] ?? '{}') as Partial<AdmittedAs>;
 
-/** Pins a Pod that is about to be launched. For a guest it records the pin, and its release applies it. */
+/**
+ * Pins a Pod that is about to be launched. For a guest it records the pin, and its admission
+ * applies it.
+ */
 export function withPin(pod: Pod, pin: Pin): Pod {
   const { metadata, spec, guest } = pod;
   if (guest === undefined) {

@@ -22,4 +22,4 @@ export const isAdmittedGuest = ({ guest }: Pod): boolean =>
     guest.isEvictable ||
     guest.isProtected === true ||
     guest.tier !== 'production' ||
-    guest.releasedAtMs !== undefined);
+    guest.admittedAtMs !== undefined);

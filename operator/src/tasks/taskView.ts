@@ -62,7 +62,7 @@ export interface TaskView {
   readonly terminal: boolean;
   readonly deleting: boolean;
   readonly held: boolean;
-  /** A guest becomes a task at its release, so its wait behind the gate is no part of its age. */
+  /** A guest becomes a task at its admission, so its wait behind the gate is no part of its age. */
   readonly createdAtMs: number;
   readonly startedAtMs: number | undefined;
   /** When the Pod became Ready; undefined while it is not Ready. */
@@ -152,7 +152,7 @@ function readTask(pod: Pod): TaskView {
     terminal,
     deleting: pod.metadata.deletionTimestamp !== undefined,
     held: pod.metadata.finalizers?.includes(TASK_FINALIZER) ?? false,
-    createdAtMs: pod.guest?.releasedAtMs ?? timeOf(pod.metadata.creationTimestamp) ?? 0,
+    createdAtMs: pod.guest?.admittedAtMs ?? timeOf(pod.metadata.creationTimestamp) ?? 0,
     startedAtMs: startOf(pod),
     readySinceMs: readySince(pod),
     terminalAtMs: terminal ? terminalTime(pod) : undefined,

@@ -39,7 +39,7 @@ export function gatedGuests(
   return pods.flatMap((pod) => gatedGuestOf(pod, statusOf(pod)) ?? []);
 }
 
-/** Returns a fault of all members, such as a release that the API server refuses. */
+/** Returns a fault of all members, such as an admission that the API server refuses. */
 const faultIn = (status: PodSetObject['status']) =>
   status?.conditions?.find(
     (condition) =>

@@ -104,18 +104,18 @@ function gateMetrics(registry: Registry): Pick<PromMetrics, 'gateProbe' | 'certi
 
 /** Users choose the kind of a Pod's owner, so the number of its values needs a limit. */
 const MAX_OWNER_KINDS = 32;
-const RELEASE_BUCKETS = [0.01, 0.05, 0.1, 0.25, 0.5, 1, 2, 5, 10, 30];
+const ADMIT_BUCKETS = [0.01, 0.05, 0.1, 0.25, 0.5, 1, 2, 5, 10, 30];
 
 function guestMetrics(
   registry: Registry,
-): Pick<Metrics, 'podReleased' | 'gatedPodDeleted' | 'kubeSchedulerPreemption'> {
+): Pick<Metrics, 'podAdmitted' | 'gatedPodDeleted' | 'kubeSchedulerPreemption'> {
   const { counter, histogram } = makersIn(registry);
-  const released = histogram('mezzo_pod_release_seconds', RELEASE_BUCKETS);
+  const admitSeconds = histogram('mezzo_pod_release_seconds', ADMIT_BUCKETS);
   const deleted = counter('mezzo_gated_pods_deleted_total');
   const preempted = counter('mezzo_kube_scheduler_preemptions_total');
   const kinds = new Set<string>();
   return {
-    podReleased: (tookMs) => released.observe(tookMs / 1000),
+    podAdmitted: (tookMs) => admitSeconds.observe(tookMs / 1000),
     gatedPodDeleted(kind) {
       if (kinds.size < MAX_OWNER_KINDS) kinds.add(kind);
       deleted.inc({ owner_kind: kinds.has(kind) ? kind : 'Other' });

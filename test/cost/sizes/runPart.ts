@@ -2,7 +2,7 @@ import { ADMISSION_GATE, NAMESPACE_ADMIT, NAMESPACE_ROLE } from '../../../common
 import { isKubeError, type KubeObject, type ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS, NAMESPACES, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import { API_VERSION, POOLS, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
-import { PATIENCE_MS } from '../../../operator/src/guests/unplaced/decideReleases.ts';
+import { PATIENCE_MS } from '../../../operator/src/guests/unplaced/decideGuestsToAdmit.ts';
 import { GarbageCollector } from '../../support/fakeApi/garbageCollector.ts';
 import { Cluster, isRunning, teamOf } from '../loads/cluster.ts';
 import type { StepCounter } from '../stepCounter.ts';

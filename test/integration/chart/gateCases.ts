@@ -1,5 +1,5 @@
+import { ADMITTED_RECORD } from '../../../common/model/admittedRecord.ts';
 import { ADMISSION_GATE } from '../../../common/model/guest.ts';
-import { RELEASE_RECORD } from '../../../common/model/releaseRecord.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 
 export interface PodParts {
@@ -13,8 +13,8 @@ export const OURS = { name: ADMISSION_GATE };
 export const THEIRS = { name: 'example.org/theirs' };
 
 export const RECORD = {
-  labels: Object.fromEntries(RELEASE_RECORD.labels.map((key) => [key, 'true'])),
-  annotations: Object.fromEntries(RELEASE_RECORD.annotations.map((key) => [key, 'node-1'])),
+  labels: Object.fromEntries(ADMITTED_RECORD.labels.map((key) => [key, 'true'])),
+  annotations: Object.fromEntries(ADMITTED_RECORD.annotations.map((key) => [key, 'node-1'])),
 };
 
 export const podOf = ({ namespace = 'team', metadata, spec }: PodParts): Pod =>

@@ -7,7 +7,7 @@ import { bindPod } from '../../support/fakeApi/podSubresources.ts';
 import { driver, publishDevices, selectors } from '../deviceFixtures.ts';
 import { keyOf } from '../jobs.ts';
 import { Deployment } from './controllers.ts';
-import { isRelease } from './guestFacts.ts';
+import { isGuestAdmission } from './guestFacts.ts';
 import { withRequests } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
@@ -35,7 +35,7 @@ async function requesting(name: string, mapped: string | undefined, limits: obje
   world.scheduler.isPaused = true;
   const nominated: (string | undefined)[] = [];
   world.api.onCommit(({ change }) => {
-    if (!isRelease(change)) return;
+    if (!isGuestAdmission(change)) return;
     const pod = change.object as Pod;
     const device = String(nominated.push(pod.status?.nominatedNodeName) - 1);
     world.clock.setTimer(2_000, () => serve(world, pod, device));

@@ -99,20 +99,23 @@ export const overLimitPolicy =
     return object;
   };
 
-export const isReleased = (pod: Pod): boolean =>
+export const wasAdmitted = (pod: Pod): boolean =>
   !isGated(pod) && pod.metadata.labels?.['mezzo.dev/admitted'] === 'true';
 
 /** Whether the Pod has lost its gate to Mezzo, but has no place. */
-export const isUnplaced = (pod: Pod): boolean => isReleased(pod) && placeOf(pod) === '';
+export const isUnplaced = (pod: Pod): boolean => wasAdmitted(pod) && placeOf(pod) === '';
 
-/** Whether the Pod still waits after a release without a node. One that has lost its room does not count. */
+/**
+ * Whether the Pod still waits after an admission without a node. One that has lost its room does
+ * not count.
+ */
 export const hasPromisedQuota = (pod: Pod): boolean =>
   isUnplaced(pod) &&
   isActive(pod) &&
   pod.metadata.annotations?.['mezzo.dev/admitted-as']?.includes('"unplaced":true') === true;
 
 /** Whether a change removes a Pod's gate so that it starts, or chooses an agent for a Pod that waited without one. */
-export function isRelease({ object, previous }: Commit['change']): boolean {
+export function isGuestAdmission({ object, previous }: Commit['change']): boolean {
   if (previous?.kind !== PODS.kind || isGated(object as Pod)) return false;
   const [before, after] = [previous as Pod, object as Pod];
   const isChosen = placeOf(before) === '' && placeOf(after) !== '' && !after.spec.nodeName;
@@ -132,7 +135,7 @@ export const isEvicted = ({ status }: Pod): boolean =>
 export function guestRoleOf(api: FakeApiServer, pod: Pod): string | undefined {
   if (isMezzo(pod)) return undefined;
   const namespace = api.peek(NAMESPACES, { name: pod.metadata.namespace ?? '' });
-  const isAdmitted = isGated(pod) || isReleased(pod) || isInAdmittedNamespace(api, pod);
+  const isAdmitted = isGated(pod) || wasAdmitted(pod) || isInAdmittedNamespace(api, pod);
   const fallback =
     namespace?.metadata.annotations?.['mezzo.dev/role'] ??
     (isAdmitted ? (rolesListing(api, pod.metadata.namespace ?? '')[0] ?? '*') : undefined);

@@ -16,15 +16,15 @@ import {
   guestRoleOf,
   isActive,
   isGated,
+  isGuestAdmission,
   isProtectedDatabase,
-  isRelease,
-  isReleased,
   isUnplaced,
+  wasAdmitted,
 } from './guestFacts.ts';
 
 // The references of the stories know only jobs. This file presents the guests of one owner as a job.
 
-const isStoryGuest = (pod: Pod): boolean => isGated(pod) || isReleased(pod);
+const isStoryGuest = (pod: Pod): boolean => isGated(pod) || wasAdmitted(pod);
 
 /** A Pod without a controller preempts nothing, and is no victim once it is placed. */
 const guestTierOf = (api: FakeApiServer, pod: Pod): string | undefined =>
@@ -46,11 +46,11 @@ export function recordedJobOf(object: KubeObject): string | undefined {
     : undefined;
 }
 
-/** Whether a change of a Pod gives it a place: a task is created, or a guest is released. */
+/** Whether a change of a Pod gives it a place: a task is created, or a guest is admitted. */
 export const isLaunch = (change: Commit['change']): boolean =>
-  (change.type === 'added' && isMezzo(change.object as Pod)) || isRelease(change);
+  (change.type === 'added' && isMezzo(change.object as Pod)) || isGuestAdmission(change);
 
-/** Returns the number by which records refer to a task or a released guest. */
+/** Returns the number by which records refer to a task or an admitted guest. */
 export function instanceOf({ metadata }: Pod): number {
   const terms = JSON.parse(metadata.annotations?.['mezzo.dev/admitted-as'] ?? '{}') as {
     instance?: number;

@@ -1,4 +1,4 @@
-// A guest is released only when no other gate is left, keeps what its author wrote, and is stopped
+// A guest is admitted only when no other gate is left, keeps what its author wrote, and is stopped
 // only by eviction. Counted Pods, system Pods and Pods without a controller are evicted only if
 // they pass a limit by avoiding the gate or by growing, and a protected database not even then.
 
@@ -21,16 +21,16 @@ import {
   isEvicted,
   isExempt,
   isGated,
+  isGuestAdmission,
   isInAdmittedNamespace,
   isOfNode,
   isProtectedDatabase,
-  isRelease,
-  isReleased,
   isRepeated,
   isStandIn,
   isTracked,
   isUnplaced,
   JOB_TRACKING,
+  wasAdmitted,
 } from './guestFacts.ts';
 import { explainsWaiting, judgeEvent } from './judgeEvents.ts';
 
@@ -43,7 +43,7 @@ interface Write {
   readonly books: Books;
   readonly before: Pod;
   readonly after: Pod;
-  readonly releases: boolean;
+  readonly admits: boolean;
   readonly stops: boolean;
 }
 
@@ -69,9 +69,9 @@ const authorsPart = (pod: Pod) => [
   { ...pod.spec, schedulingGates: [], nodeName: '' },
 ];
 
-/** A release may narrow the node affinity, if its record says so. */
-const withoutPin = ({ before, after, releases }: Write): Pod =>
-  releases && after.metadata.annotations?.[TERMS]?.includes('"pin":')
+/** An admission may narrow the node affinity, if its record says so. */
+const withoutPin = ({ before, after, admits }: Write): Pod =>
+  admits && after.metadata.annotations?.[TERMS]?.includes('"pin":')
     ? { ...after, spec: withoutNarrowing(after.spec, before.spec) }
     : after;
 
@@ -87,7 +87,7 @@ function isProtected(books: Books, pod: Pod): boolean {
   return (
     isOfNode(pod) ||
     (isExempt(pod) && facts.recordOf(pod)?.tier === 'production') ||
-    !(isReleased(pod) || isInAdmittedNamespace(facts.api, pod)) ||
+    !(wasAdmitted(pod) || isInAdmittedNamespace(facts.api, pod)) ||
     (pod.metadata.ownerReferences === undefined &&
       pod.metadata.labels?.['mezzo.dev/tier'] === undefined)
   );
@@ -152,18 +152,18 @@ const FORBIDDEN_WRITES: readonly (readonly [Oracle, string, (write: Write) => bo
     'release',
     'a Pod is released twice',
     (write) =>
-      !write.releases &&
+      !write.admits &&
       !givesUpRoom(write) &&
       !equalJson(entriesOf(write.before, true), entriesOf(write.after, true)),
   ],
   [
     'release',
     'a Pod is released without a node or a record',
-    ({ books, before, after, releases }) =>
-      releases &&
+    ({ books, before, after, admits }) =>
+      admits &&
       !(isUnplaced(after)
         ? needsNoGate(books.facts.api, before)
-        : isReleased(after) && (!needsNomination(before) || after.status?.nominatedNodeName)),
+        : wasAdmitted(after) && (!needsNomination(before) || after.status?.nominatedNodeName)),
   ],
   [
     'release',
@@ -223,8 +223,8 @@ export function watchGuestWrites(books: Books, report: (finding: Finding) => voi
     const stops =
       change.type === 'deleted' ||
       after.metadata.deletionTimestamp !== before.metadata.deletionTimestamp;
-    const releases = isRelease(change) || (isGated(before) && isUnplaced(after));
-    const write = { books, before, after, stops, releases };
+    const admits = isGuestAdmission(change) || (isGated(before) && isUnplaced(after));
+    const write = { books, before, after, stops, admits };
     for (const [oracle, kind, isForbidden] of FORBIDDEN_WRITES)
       if (isForbidden(write))
         report({ oracle, kind, message: `${kind}: ${podKey(after)} by ${by}` });

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { DaemonSet, Deployment, StatefulSet } from './controllers.ts';
-import { isReleased, isStandIn } from './guestFacts.ts';
+import { isStandIn, wasAdmitted } from './guestFacts.ts';
 import { guestTemplate } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
@@ -76,7 +76,7 @@ test('a database returns if its tier changes while it waits for the hand-over', 
   const app = world.pods.find(({ metadata }) => metadata.name.startsWith('app')) as Pod;
   world.scheduler.isPaused = true;
   world.deletePod(app);
-  await world.until(() => world.pods.some((pod) => isReleased(pod) && !pod.spec.nodeName), 60);
+  await world.until(() => world.pods.some((pod) => wasAdmitted(pod) && !pod.spec.nodeName), 60);
   db.deletePod(db.running[1] as Pod);
   await world.until(() => db.created === 3);
   await world.pass(2);

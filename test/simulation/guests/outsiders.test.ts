@@ -11,7 +11,7 @@ import { kubeError } from '../../support/fakeApi/errors.ts';
 import { makeVolume } from '../../support/pretendScheduler.ts';
 import { placeOf } from '../podFacts.ts';
 import { BatchJob, Buildbot, DaemonSet, Deployment, StatefulSet } from './controllers.ts';
-import { isReleased, isStandIn } from './guestFacts.ts';
+import { isStandIn, wasAdmitted } from './guestFacts.ts';
 import { type GuestPlan, onHost } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
@@ -63,7 +63,7 @@ describe('beside a backlog outside Mezzo', () => {
     const refused: string[] = [];
     world.api.onCommit(({ change: { object }, by }) => {
       const pod = object as Pod;
-      if (by === 'kube-scheduler' && isReleased(pod) && !pod.spec.nodeName) refused.push(by);
+      if (by === 'kube-scheduler' && wasAdmitted(pod) && !pod.spec.nodeName) refused.push(by);
     });
     for (const pod of first.pods) first.deletePod(pod);
     await world.pass(0.05);
@@ -198,7 +198,7 @@ describe('a released Pod that is not bound', () => {
     await world.deploy('team-a/first', 2, onHost('node-1'));
     world.scheduler.isPaused = true;
     const second = world.run(Deployment, 'team-b/second', 1);
-    await world.until(() => second.pods.some(isReleased));
+    await world.until(() => second.pods.some(wasAdmitted));
     world.run(DaemonSet, 'plain/logs', 1, { podSpec: { nodeName: 'node-2' } });
     world.scheduler.isPaused = false;
     await world.until(() => second.running.length === 1, 60);
@@ -228,9 +228,9 @@ describe('a released Pod that is not bound', () => {
     });
     await world.pass(2);
     await world.deploy('team-b/web', 2);
-    expect([train.pods.filter(isReleased).length, train.gated.length]).toEqual([3, 1]);
+    expect([train.pods.filter(wasAdmitted).length, train.gated.length]).toEqual([3, 1]);
     await world.untilEvent(() => train.gated[0], /names another scheduler/);
-    await world.untilEvent(() => train.pods.find(isReleased), /scheduler volcano has not/, 15);
+    await world.untilEvent(() => train.pods.find(wasAdmitted), /scheduler volcano has not/, 15);
   });
 });
 

@@ -7,7 +7,7 @@ import { createMetrics } from '../../../operator/src/views/metrics.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
 import { evictPod } from '../../support/fakeApi/podSubresources.ts';
 import { BatchJob, Buildbot, Deployment, SparkApplication, StatefulSet } from './controllers.ts';
-import { isRelease } from './guestFacts.ts';
+import { isGuestAdmission } from './guestFacts.ts';
 import { guestTemplate } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
@@ -311,7 +311,7 @@ describe('gangs', () => {
   test('an ordered StatefulSet has room held for its later members, also across a restart', async () => {
     const world = await GuestWorld.start({ nodes: [2, 1] });
     const db = world.run(StatefulSet, 'web/db', 3, gangOf(3));
-    await world.killAfter(isRelease);
+    await world.killAfter(isGuestAdmission);
     const rival = world.run(Deployment, 'batch/rival', 2);
     world.startOperator();
     await world.until(() => db.running.length === 3, 35);
@@ -361,7 +361,7 @@ describe('gangs', () => {
   async function tornGang() {
     const world = await GuestWorld.start({ nodes: [10] });
     const train = world.run(BatchJob, 'batch/train', 10, gangOf(10));
-    await world.killAfter(isRelease, 4);
+    await world.killAfter(isGuestAdmission, 4);
     await world.until(() => train.running.length === 4);
     expect(train.gated).toHaveLength(6);
     return { world, train };

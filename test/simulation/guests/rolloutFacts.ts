@@ -5,8 +5,8 @@ import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import {
   type DeploymentObject,
   isOfPresentTemplate,
-  isReleased,
   rolloutSizeOf,
+  wasAdmitted,
 } from './guestFacts.ts';
 
 // The judges' own reading of docs/concepts/preemption.md on rollouts.
@@ -30,7 +30,7 @@ export const heldRoomIn = (api: FakeApiServer): ReadonlySet<string | undefined> 
 /** Input: the active Pods of one owner. */
 export function readRollout(api: FakeApiServer, pods: readonly Pod[]): RolloutFacts | undefined {
   const size = rolloutSizeOf(api, pods);
-  const started = pods.filter(isReleased);
+  const started = pods.filter(wasAdmitted);
   // The margin is for replacing old Pods. One that only waits needs none.
   if (size === 0 || started.every((pod) => isOfPresentTemplate(api, pod))) return undefined;
   const { namespace = '', labels } = (pods[0] as Pod).metadata;

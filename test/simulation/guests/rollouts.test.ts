@@ -3,7 +3,7 @@ import { DISRUPTION_BUDGETS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { watchFewest } from '../training/moveFixtures.ts';
 import { BatchJob, DaemonSet, Deployment, StatefulSet } from './controllers.ts';
-import { isReleased } from './guestFacts.ts';
+import { wasAdmitted } from './guestFacts.ts';
 import { type GuestPlan, guestTemplate, onHost } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
@@ -81,11 +81,11 @@ describe('the rollout of a Deployment on a full cluster', () => {
     web.strategy = DEFAULT_STRATEGY;
     world.scheduler.isPaused = true;
     web.rollOut(guestTemplate('web', {}));
-    await world.until(() => web.pods.filter(isReleased).length === 3);
+    await world.until(() => web.pods.filter(wasAdmitted).length === 3);
     world.run(DaemonSet, 'plain/logs', 1, { podSpec: { nodeName: 'node-2' } });
     world.scheduler.isPaused = false;
     await world.until(() => web.renewed.length === 2, 60);
-    expect(web.pods.filter(isReleased)).toHaveLength(2);
+    expect(web.pods.filter(wasAdmitted)).toHaveLength(2);
   });
 
   test('does not evict again and again for a Pod that does not take the room', async () => {

@@ -223,8 +223,8 @@ describe('a Pod that suits no node', () => {
   });
 
   test.each([
-    { cpus: 2, released: 0 },
-    { cpus: 3, released: 1 },
+    { cpus: 2, admitted: 0 },
+    { cpus: 3, admitted: 1 },
   ])('counts a replaced Pod of a DaemonSet once: $released of $cpus CPUs leave', async (row) => {
     const world = await GuestWorld.start({ nodes: [4] });
     const matchFields = [{ key: 'metadata.name', operator: 'In', values: ['node-1'] }];
@@ -240,7 +240,7 @@ describe('a Pod that suits no node', () => {
     world.deletePod(logs.running[0]);
     world.run(Deployment, 'web/shop', 1, { cpus: row.cpus });
     await world.pass(20);
-    expect(world.live.filter(isUnplaced)).toHaveLength(row.released);
+    expect(world.live.filter(isUnplaced)).toHaveLength(row.admitted);
   });
 
   test('keeps its quota, also under a new leader, and starts on a new node', async () => {
@@ -294,14 +294,14 @@ describe('a Pod that suits no node', () => {
   });
 
   test.each([
-    { sizes: 'one size', step: 0, released: 1 },
-    { sizes: 'many sizes', step: 1, released: 10 },
-  ])('is no way for a backlog of $sizes to pass the queue', async ({ step, released }) => {
+    { sizes: 'one size', step: 0, admitted: 1 },
+    { sizes: 'many sizes', step: 1, admitted: 10 },
+  ])('is no way for a backlog of $sizes to pass the queue', async ({ step, admitted }) => {
     const world = await GuestWorld.start({ nodes: [4] });
     for (let at = 0; at < 15; at += 1)
       world.run(BatchJob, `batch/job${at}`, 2, { cpus: 8 + at * step });
     await world.pass(40);
-    expect(world.live.filter(isUnplaced)).toHaveLength(released);
+    expect(world.live.filter(isUnplaced)).toHaveLength(admitted);
   });
 
   test('keeps the room of its predecessor until its size is corrected', async () => {

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { ROLES, type RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
 import { BatchJob, Deployment } from './controllers.ts';
-import { isRelease } from './guestFacts.ts';
+import { isGuestAdmission } from './guestFacts.ts';
 import { GuestWorld } from './guestWorld.ts';
 
 const memberOf = (size: number) => ({
@@ -111,7 +111,7 @@ test.each([
   async ({ quota: [role, spec], running }) => {
     const world = await GuestWorld.start({ nodes: [3] });
     const train = world.run(Deployment, 'batch/train', 3, { ...memberOf(3), tier: 'production' });
-    await world.killAfter(isRelease);
+    await world.killAfter(isGuestAdmission);
     expect(train.gated).toHaveLength(2);
     world.quota(role, spec);
     world.startOperator();

@@ -15,7 +15,7 @@ class Workflow extends CustomOwner {
   }
 }
 
-/** Rewrites the record of a release as releases up to 0.5.0 wrote it. */
+/** Rewrites the record of an admission as releases up to 0.5.0 wrote it. */
 function backdate(world: GuestWorld, pod: Pod): void {
   const key = 'mezzo.dev/admitted-as';
   const record = JSON.parse(pod.metadata.annotations?.[key] ?? '') as object;

@@ -93,7 +93,7 @@ test('a new limit on run time stops no Pod that was admitted without one', async
 
 test('a Job that began Pod by Pod, as before an upgrade, keeps its Pods and starts the others', async () => {
   const world = await QueueWorld.open();
-  // Without queues, the Pods are released as 0.5.0 did it: alone, and without the new records.
+  // Without queues, the Pods are admitted as 0.5.0 did it: alone, and without the new records.
   world.annotate({ queues: null, 'priority-classes': null });
   await world.limit(2);
   const template = { ...IN_ONE_RACK, runSeconds: 180 };

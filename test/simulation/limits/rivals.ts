@@ -1,7 +1,7 @@
 import { RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { PretendFramework } from '../../support/pretendFramework.ts';
 import { Deployment } from '../guests/controllers.ts';
-import { isReleased } from '../guests/guestFacts.ts';
+import { wasAdmitted } from '../guests/guestFacts.ts';
 import { onHost } from '../guests/guestPlan.ts';
 import type { GuestWorld } from '../guests/guestWorld.ts';
 import { resize } from '../guests/resize.ts';
@@ -38,11 +38,11 @@ export const RIVALS = {
     world.run(Deployment, `${objectName(role)}/rival`, 1, guest);
     return { hasCpu: () => runningCpus(world, 'rival') === 1 };
   },
-  /** No second scheduler runs, so the Pod is released but never gets a node or a pool. */
+  /** No second scheduler runs, so the Pod is admitted but never gets a node or a pool. */
   'other scheduler'(world, role) {
     const plan = { ...guest, podSpec: { schedulerName: 'second' } };
     const owner = world.run(Deployment, `${objectName(role)}/rival`, 1, plan);
-    return { hasCpu: () => owner.pods.some(isReleased) };
+    return { hasCpu: () => owner.pods.some(wasAdmitted) };
   },
   update(world) {
     setCpus(world, 'other', 2);

@@ -8,7 +8,7 @@ import { GuestWorld } from '../guests/guestWorld.ts';
 
 const inQueue = (queue: string) => ({ labels: { 'kueue.x-k8s.io/queue-name': queue } });
 
-const releasedAs = ({ metadata }: Pod): string | undefined =>
+const recordedAs = ({ metadata }: Pod): string | undefined =>
   (JSON.parse(metadata.annotations?.['mezzo.dev/admitted-as'] ?? '{}') as { role?: string }).role;
 
 async function start(queues: string | null, mode: 'counted' | 'admitted' = 'admitted') {
@@ -36,7 +36,7 @@ test("the role comes from the Pod's setting, its queue, its owner's queue or its
   ];
   await world.until(() => jobs.every(({ running }) => running.length === 1));
   const pods = jobs.flatMap(({ running }) => running);
-  expect(pods.map(releasedAs)).toEqual(['batch', 'batch', 'web', 'batch', '*']);
+  expect(pods.map(recordedAs)).toEqual(['batch', 'batch', 'web', 'batch', '*']);
   expect(pods.map((pod) => world.events(pod)).join()).not.toContain('queue-name');
 });
 
@@ -46,12 +46,12 @@ test('a namespace without the annotation ignores the label, and no release waits
   world.network.faultOf = (call) => void calls.push(call);
   const jobs = [runJob(world, 'a', 'web'), runJob(world, 'b', 'web', inQueue('web'))];
   await world.until(() => jobs.every(({ running }) => running.length === 1));
-  expect(world.pods.map(releasedAs)).toEqual(['*', '*']);
+  expect(world.pods.map(recordedAs)).toEqual(['*', '*']);
   for (const name of ['a', 'b']) {
     const reads = calls.flatMap((call, at) => (call === `get jobs ${name}` ? at : []));
-    const release = calls.lastIndexOf(`patch pods ${name}-0`);
+    const admission = calls.lastIndexOf(`patch pods ${name}-0`);
     // The one read is for the Job's retries.
-    expect([release >= 0, ...reads.map((at) => at > release)]).toEqual([true, true]);
+    expect([admission >= 0, ...reads.map((at) => at > admission)]).toEqual([true, true]);
   }
 });
 
@@ -64,7 +64,7 @@ test('a Pod with a wrong queue waits, says why, and starts once that is correcte
     expect.stringContaining('NamespaceNotAllowed'),
     expect.stringContaining('role `later` in mezzo.dev/queues of the namespace does not exist'),
   ]);
-  const roles = () => jobs.flatMap(({ pods }) => pods.map(releasedAs));
+  const roles = () => jobs.flatMap(({ pods }) => pods.map(recordedAs));
   world.role('later');
   await world.pass(2);
   expect(roles()).toEqual([undefined, undefined, 'later']);
@@ -81,7 +81,7 @@ test('a Pod stays gated while its owner cannot be read', async () => {
   await world.untilEvent(() => job.pods[0], /waits until the operator has read the label/);
   world.network.faultOf = () => undefined;
   await world.until(() => job.running.length === 1, 40);
-  expect(job.running.map(releasedAs)).toEqual(['web']);
+  expect(job.running.map(recordedAs)).toEqual(['web']);
 });
 
 test("a Pod that ran before counts in its queue's limit, also for a new leader", async () => {
@@ -109,7 +109,7 @@ test("a Deployment at its queue's limit keeps its quota in a rollout", async () 
   await world.pass(2);
   shop.rollOut();
   await world.until(() => shop.renewed.length === 2, 120);
-  expect([shop.renewed.map(releasedAs), rival.running]).toEqual([['web', 'web'], []]);
+  expect([shop.renewed.map(recordedAs), rival.running]).toEqual([['web', 'web'], []]);
 });
 
 function labelledJob(world: GuestWorld, name: string, key: string, value: string): BatchJob {

@@ -23,7 +23,7 @@ export interface Check {
   readonly isWaiting?: () => boolean;
 }
 
-/** Whether an operator creates a task or releases a guest. */
+/** Whether an operator creates a task or admits a guest. */
 export const isLaunch = ({ before, after, by }: PodChange): boolean =>
   isOperator(by) && after.kind !== 'foreign' && before?.placed === undefined && after.node !== '';
 

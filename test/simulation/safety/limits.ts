@@ -9,7 +9,7 @@ import {
   isOfDaemonSet,
   isOfService,
   isProtectedDatabase,
-  isReleased,
+  wasAdmitted,
 } from '../guests/guestFacts.ts';
 import { isMezzo, podKey } from '../podFacts.ts';
 import { type Books, type Check, isLaunch } from './check.ts';
@@ -206,11 +206,11 @@ export function isOverLimit(
   arriving: readonly Arrival[] = [],
 ): boolean {
   const { pod, amounts, firstAmounts } = record;
-  if (isAboveLimits(pod) || !(isReleased(pod) || isInAdmittedNamespace(facts.api, pod)))
+  if (isAboveLimits(pod) || !(wasAdmitted(pod) || isInAdmittedNamespace(facts.api, pod)))
     return false;
   const unchecked = namesIn(amounts).filter(
     (name) =>
-      !isReleased(pod) ||
+      !wasAdmitted(pod) ||
       hasOtherScheduler(pod) ||
       (record.node !== record.firstNode && (record.reserved[name] ?? 0) > 0) ||
       (amounts[name] ?? 0) > (firstAmounts[name] ?? 0),
@@ -288,7 +288,7 @@ export function yieldsToDaemon(books: Books, { role, tier, pod }: PodRecord): bo
 export function repaysForOther(books: Books, pod: PodRecord['pod']): boolean {
   const { facts } = books;
   const { kind, tier, role } = facts.recordOf(pod) ?? {};
-  // The release of a nominated Pod is under way, and passes no further check of the quota.
+  // The admission of a nominated Pod is under way, and passes no further check of the quota.
   const arriving = facts.pods.filter(
     (other) =>
       other.node === '' && other.endedMs === undefined && other.pod.status?.nominatedNodeName,
@@ -302,7 +302,7 @@ export function repaysForOther(books: Books, pod: PodRecord['pod']): boolean {
         (other) =>
           other.role === role &&
           (isProtectedDatabase(facts.api, other.pod) ||
-            (!isReleased(other.pod) &&
+            (!wasAdmitted(other.pod) &&
               (isOfService(other.pod) || isIrreplaceable(facts.api, other.pod)))) &&
           isOverLimit(books, other, arriving),
       )

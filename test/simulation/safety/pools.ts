@@ -11,19 +11,19 @@ import { listedPools } from './facts/nodePools.ts';
 import { instanceOf, isActive, type PodRecord, settingOf, stopIntent } from './facts/podRecord.ts';
 import { type Quota, quotasIn } from './facts/quotaRules.ts';
 
-interface Release {
+interface Admission {
   readonly record: PodRecord;
   readonly quotas: Books['quotas']['limiting'];
 }
 
 /**
  * A task starts in a pool of its list, and in the pool of its gang. A guest is bound in the pool for
- * which it was released, or in another listed pool whose quotas do not concern it.
+ * which it was admitted, or in another listed pool whose quotas do not concern it.
  * Source: docs/concepts/pools.md.
  */
 export function pools({ facts, quotas }: Books): Check {
   /** The guests that have lost their gate and are not bound yet, by uid. */
-  const released = new Map<string | undefined, Release>();
+  const admissions = new Map<string | undefined, Admission>();
   return {
     *onPod(change) {
       const { before, after } = change;
@@ -34,21 +34,21 @@ export function pools({ facts, quotas }: Books): Check {
       });
       if (isLaunch(change)) {
         if (before && isGated(before.pod))
-          released.set(metadata.uid, { record: after, quotas: quotas.limiting });
+          admissions.set(metadata.uid, { record: after, quotas: quotas.limiting });
         if (!isListed(facts, after)) yield fault('a task starts outside its list of pools');
         if (leavesItsGang(facts, after)) yield fault('a gang spans several pools');
       }
-      const release = spec.nodeName ? released.get(metadata.uid) : undefined;
-      if (release === undefined) return;
-      released.delete(metadata.uid);
-      if (!mayShareAPool(facts, release.record, after) && !mayMoveTo(facts, release, after))
+      const admission = spec.nodeName ? admissions.get(metadata.uid) : undefined;
+      if (admission === undefined) return;
+      admissions.delete(metadata.uid);
+      if (!mayShareAPool(facts, admission.record, after) && !mayMoveTo(facts, admission, after))
         yield fault('a guest is bound outside the pool of its release');
     },
   };
 }
 
 /** Mezzo chooses no pool for a Pod of another scheduler. */
-function mayMoveTo(facts: Facts, { quotas }: Release, bound: PodRecord): boolean {
+function mayMoveTo(facts: Facts, { quotas }: Admission, bound: PodRecord): boolean {
   if (!isListed(facts, bound)) return false;
   if (hasOtherScheduler(bound.pod)) return true;
   const concerns = ({ role, limits, guarantees }: Quota): boolean =>

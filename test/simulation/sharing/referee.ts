@@ -4,7 +4,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { AdhocJobObject } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { asJobCommit, WARNING_MS } from '../frameworkJobs.ts';
-import { isEvicted, isRelease, isReleased } from '../guests/guestFacts.ts';
+import { isEvicted, isGuestAdmission, wasAdmitted } from '../guests/guestFacts.ts';
 import { jobNameOf, recordedJobOf } from '../guests/guestJobs.ts';
 import type { Oracle } from '../oracles.ts';
 import { isTerminal, placeOf } from '../podFacts.ts';
@@ -143,7 +143,8 @@ export class Referee {
     const [pod, previous] = [change.object as Pod, change.previous as Pod | undefined];
     if (change.type === 'deleted') return;
     const [job = '', atMs] = [jobNameOf(pod), this.#api.clock.nowMs()];
-    if (previous === undefined || isRelease(change)) return this.#launched(pod.metadata.name);
+    if (previous === undefined || isGuestAdmission(change))
+      return this.#launched(pod.metadata.name);
     if (isTerminal(previous) || isStopping(previous)) return;
     if (hasFinished(pod)) this.#past.finishedMs.push(atMs);
     if (isStopping(pod) && this.#isVictim(pod))
@@ -152,7 +153,7 @@ export class Referee {
 
   /** A task is marked as a victim. A guest is only named in the preemptor's record. */
   #isVictim(pod: Pod): boolean {
-    if (!isReleased(pod)) return pod.metadata.annotations?.[ANNOTATION.preemptedBy] !== undefined;
+    if (!wasAdmitted(pod)) return pod.metadata.annotations?.[ANNOTATION.preemptedBy] !== undefined;
     return isEvicted(pod) && this.#recordOf(pod) !== undefined;
   }
 

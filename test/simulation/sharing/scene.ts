@@ -51,7 +51,7 @@ export interface Scene extends Cluster {
   readonly jobs: readonly SharedJob[];
   /** Roles by path, `ROOT` among them. */
   readonly roles: ReadonlyMap<string, Role>;
-  /** When each Pod was created or released, by name, rounded down to seconds. */
+  /** When each Pod was created or admitted, by name, rounded down to seconds. */
   readonly createdMs: ReadonlyMap<string, number>;
 }
 

@@ -11,7 +11,7 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { asJobCommit, backOffEndMs, frameworkJobs } from '../frameworkJobs.ts';
-import { isRelease } from '../guests/guestFacts.ts';
+import { isGuestAdmission } from '../guests/guestFacts.ts';
 import { guestJobs, jobNameOf } from '../guests/guestJobs.ts';
 import { type Job, waitingCount } from '../untidy/cluster.ts';
 import { Observer } from '../untidy/observer.ts';
@@ -67,7 +67,7 @@ export class SceneWatch {
   onQuota: () => void = () => undefined;
   readonly #policy: Policy;
   readonly #lives = new Map<string, Life>();
-  readonly #releasedMs = new Map<string, number>();
+  readonly #admittedMs = new Map<string, number>();
   /** The scenes after the latest changes, the newest first. */
   #seen: readonly Scene[] = [];
 
@@ -115,7 +115,7 @@ export class SceneWatch {
       createdMs: new Map(
         [...api.all(PODS)].map(({ metadata: { name, creationTimestamp = '' } }) => [
           name,
-          this.#releasedMs.get(name) ?? Date.parse(creationTimestamp),
+          this.#admittedMs.get(name) ?? Date.parse(creationTimestamp),
         ]),
       ),
     };
@@ -183,7 +183,7 @@ export class SceneWatch {
     const { name, labels, annotations } = pod.metadata;
     const nowMs = this.observer.api.clock.nowMs();
     const job = this.#seen[0]?.jobs.find((candidate) => candidate.name === jobNameOf(pod));
-    if (isRelease(change)) this.#releasedMs.set(name, wholeSeconds(nowMs));
+    if (isGuestAdmission(change)) this.#admittedMs.set(name, wholeSeconds(nowMs));
     if (job !== undefined && previous !== undefined && !isStopping(previous)) {
       const [life, instance] = [this.#life(job.name), labels?.[LABEL.instance] ?? name];
       const isByOperator = by.startsWith('operator');

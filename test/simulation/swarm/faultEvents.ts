@@ -119,7 +119,9 @@ const DEEDS = {
   evictPod: (owner) => owner.running[0] && owner.evictPod(owner.running[0]),
   grow: ({ running: [pod] }, { api }) => pod && resize(api, pod, '50m'),
   leave: (owner) => owner.remove(),
-  /** Each Pod is replaced once by one of the same name, between its nomination and its release. */
+  /**
+   * Each Pod is replaced once by one of the same name, between its nomination and its admission.
+   */
   replaceNominated(owner, { api, clock }) {
     const replaced = new Set<string>();
     api.onCommit(({ change }) => {

@@ -6,7 +6,7 @@ import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit } from '../../support/fakeApiServer.ts';
-import { isEvicted, isGated, isRelease } from '../guests/guestFacts.ts';
+import { isEvicted, isGated, isGuestAdmission } from '../guests/guestFacts.ts';
 import { cronTargetOf } from '../oracles.ts';
 import { isMezzo, isTerminal } from '../podFacts.ts';
 import { burstOf } from '../sharing/bursts.ts';
@@ -53,7 +53,7 @@ export const MOMENTS = {
   'a task is created': podBecomes(({ metadata }) => metadata.labels?.[LABEL.job] !== undefined),
   'a framework launches': podBecomes((pod) => isMezzo(pod) && !pod.metadata.labels?.[LABEL.job]),
   'a guest is nominated': podBecomes((pod) => isGated(pod) && !!pod.status?.nominatedNodeName),
-  'a guest is released': ({ change }) => isRelease(change),
+  'a guest is released': ({ change }) => isGuestAdmission(change),
 } as const satisfies Record<string, Test>;
 export type Moment = keyof typeof MOMENTS;
 

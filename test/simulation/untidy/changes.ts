@@ -18,7 +18,7 @@ import { type FakeApiServer, tolerant } from '../../support/fakeApiServer.ts';
 import { nodeOf } from '../../support/operatorWorld.ts';
 import { collectOrphans, setNodeReady } from '../fleet.ts';
 import { type FrameworkHabits } from '../frameworkJobs.ts';
-import { isReleased } from '../guests/guestFacts.ts';
+import { wasAdmitted } from '../guests/guestFacts.ts';
 import { keyOf, NAMESPACE, TOLERANT_UPDATE } from '../jobs.ts';
 import { NEVER_STOPS, type NodeDefect, type SeededKubelets } from '../kubelet.ts';
 import { isReadyPod } from '../safety/facts/podRecord.ts';
@@ -233,7 +233,7 @@ function markPodsUnready(api: FakeApiServer, node: string): void {
 
 function evictGuestsByTaint(api: FakeApiServer, node: string): void {
   for (const pod of [...api.all(PODS)] as Pod[])
-    if (pod.spec.nodeName === node && isReleased(pod))
+    if (pod.spec.nodeName === node && wasAdmitted(pod))
       api.delete(PODS, keyOf(pod), { by: 'node-controller' });
 }
 

@@ -27,7 +27,7 @@ import {
   isIrreplaceable,
   isLostGuest,
   isOfService,
-  isReleased,
+  wasAdmitted,
 } from '../guests/guestFacts.ts';
 import { guestJobs, instanceOf, jobNameOf, rolloutNodesOf } from '../guests/guestJobs.ts';
 import { type RolloutFacts, readRollout } from '../guests/rolloutFacts.ts';
@@ -183,7 +183,10 @@ export interface Budget {
 export interface Cluster {
   readonly agents: readonly Agent[];
   readonly pods: readonly LivePod[];
-  /** The guests that were released without a node. They count only in limits, also in those of `pools`. */
+  /**
+   * The guests that were admitted without a node. They count only in limits, also in those of
+   * `pools`.
+   */
   readonly unplaced?: readonly (LivePod & { readonly pools?: readonly string[] })[];
   readonly jobs: readonly Job[];
   readonly quotas: readonly Quota[];
@@ -328,7 +331,7 @@ export function readPod(pod: Pod, api: FakeApiServer): LivePod {
     instance: instanceOf(pod),
     node: placeOf(pod),
     ...(job !== undefined && { task: { job, role, tier: labels[LABEL.tier] ?? 'preemptible' } }),
-    ...(isReleased(pod) && {
+    ...(wasAdmitted(pod) && {
       isIrreplaceable: isIrreplaceable(api, pod),
       isFragile: isFragileStep(api, pod),
     }),

@@ -11,7 +11,7 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { asJobCommit } from '../frameworkJobs.ts';
-import { isActive, isEvicted, isOfService, isReleased } from '../guests/guestFacts.ts';
+import { isActive, isEvicted, isOfService, wasAdmitted } from '../guests/guestFacts.ts';
 import { jobNameOf } from '../guests/guestJobs.ts';
 import { heldRoomIn } from '../guests/rolloutFacts.ts';
 import { readRequests } from '../safety/facts/amounts.ts';
@@ -154,7 +154,7 @@ export class Observer {
   #podChanged({ change }: Commit): void {
     const pod = change.object as Pod;
     const goneMs = change.type === 'deleted' ? this.api.clock.monotonicMs() : Infinity;
-    if (isReleased(pod) && isOfService(pod) && (change.type === 'deleted' || !isActive(pod)))
+    if (wasAdmitted(pod) && isOfService(pod) && (change.type === 'deleted' || !isActive(pod)))
       this.#left.set(pod.metadata.uid, { pod, goneMs });
     if (isEvicted(pod) || pod.metadata.annotations?.[ANNOTATION.preemptedBy] !== undefined)
       this.#established.delete(jobNameOf(pod));

@@ -2,7 +2,7 @@ import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit } from '../../support/fakeApiServer.ts';
-import { isEvicted, isReleased } from '../guests/guestFacts.ts';
+import { isEvicted, wasAdmitted } from '../guests/guestFacts.ts';
 import { isLaunch, jobNameOf } from '../guests/guestJobs.ts';
 import { placeOf } from '../podFacts.ts';
 import { withPreemptionHolds } from './accumulated.ts';
@@ -84,7 +84,7 @@ export class PlacementLog {
   #noteDeletion({ object, previous }: Commit['change']): void {
     const pod = object as Pod;
     const isNews = pod.metadata.deletionTimestamp && !previous?.metadata.deletionTimestamp;
-    if (isNews && isReleased(pod) && !isEvicted(pod))
+    if (isNews && wasAdmitted(pod) && !isEvicted(pod))
       this.#deleted.push({ place: vacancyOf(pod), atMs: this.#observer.api.clock.nowMs() });
   }
 

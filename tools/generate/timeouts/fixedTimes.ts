@@ -20,7 +20,7 @@ import * as podSetObjects from '../../../operator/src/guests/podSetObjects.ts';
 import * as decideStuckGang from '../../../operator/src/guests/stuck/decideStuckGang.ts';
 import * as stuckRollouts from '../../../operator/src/guests/stuckRollouts.ts';
 import * as takeBackController from '../../../operator/src/guests/takeBackController.ts';
-import * as decideReleases from '../../../operator/src/guests/unplaced/decideReleases.ts';
+import * as decideGuestsToAdmit from '../../../operator/src/guests/unplaced/decideGuestsToAdmit.ts';
 import * as cron from '../../../operator/src/jobs/cron/rules/cron.ts';
 import * as decideAgentRun from '../../../operator/src/jobs/perAgent/decideAgentRun.ts';
 import * as stalledUpdate from '../../../operator/src/jobs/service/stalledUpdate.ts';
@@ -134,11 +134,11 @@ export const FIXED_TIMES: readonly TimeSection[] = [
         'If kube-scheduler refuses an admitted Pod for this long, other Pods may use the capacity that was meant for it.',
       ],
       [
-        decideReleases.PATIENCE_MS.noNode,
+        decideGuestsToAdmit.PATIENCE_MS.noNode,
         'A Pod that suits no node is admitted after this time, so that an autoscaler can see it.',
       ],
       [
-        decideReleases.PATIENCE_WITH_PLACEHOLDERS_MS.noNode,
+        decideGuestsToAdmit.PATIENCE_WITH_PLACEHOLDERS_MS.noNode,
         'With `placeholders.enabled: true`, a Pod that suits no node is admitted after this time.',
       ],
       [

@@ -196,7 +196,7 @@ function faultsOf(streaks: readonly Streak[], nowMs: number): DeviceFaults | und
 const hasDevices = (pod: Pod): boolean => !isEmpty(devicesIn(podRequests(pod)));
 
 const isPlacedByMezzo = (pod: Pod): boolean =>
-  pod.guest ? pod.guest.releasedAtMs !== undefined : isCreatedByMezzo(pod);
+  pod.guest ? pod.guest.admittedAtMs !== undefined : isCreatedByMezzo(pod);
 
 /** Returns a key of the devices of each container, and of the kind of node that is asked for them. */
 function requestOf({ spec }: Pod, node: Node): string {

@@ -1,6 +1,6 @@
+import { ADMITTED_RECORD } from '../../../../common/model/admittedRecord.ts';
 import { ADMISSION_GATE } from '../../../../common/model/guest.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
-import { RELEASE_RECORD } from '../../../../common/model/releaseRecord.ts';
 import { isStandIn } from '../../../../common/model/standIn.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { EVENTS, PODS } from '../../../../common/schema/kubeKinds.ts';
@@ -23,7 +23,7 @@ export interface UngateReport {
   readonly failures: readonly string[];
 }
 
-/** Small pages bound the watchdog's memory, and the Pods that it releases after a leader is back. */
+/** Small pages bound the watchdog's memory, and the Pods that it ungates after a leader is back. */
 const PAGE_SIZE = 100;
 /** A Pod that changes between list and patch is retried in the next pass. */
 const MAX_PASSES = 5;
@@ -88,15 +88,17 @@ export async function clearNomination(api: KubeApi, pod: Pod): Promise<Pod> {
   return await api.patch<Pod>(PODS, keyOf(pod), 'merge', body, { subresource: 'status' });
 }
 
-/** Also removes any record of a release: on a gated Pod, only its author can have written one. */
+/**
+ * Also removes any record of an admission: on a gated Pod, only its author can have written one.
+ */
 function removeGate(api: KubeApi, pod: Pod): Promise<Pod> {
   const nulls = (keys: readonly string[]) => Object.fromEntries(keys.map((key) => [key, null]));
   const others = pod.spec.schedulingGates?.filter(({ name }) => name !== ADMISSION_GATE);
   return api.patch<Pod>(PODS, keyOf(pod), 'merge', {
     metadata: {
       resourceVersion: pod.metadata.resourceVersion,
-      labels: nulls(RELEASE_RECORD.labels),
-      annotations: nulls(RELEASE_RECORD.annotations),
+      labels: nulls(ADMITTED_RECORD.labels),
+      annotations: nulls(ADMITTED_RECORD.annotations),
     },
     spec: { schedulingGates: others },
   });

@@ -18,7 +18,7 @@ export interface WatchdogOptions {
 const POLL_MS = 5_000;
 const LEASES_OF_ALL_RELEASES = { fieldSelector: 'metadata.name=mezzo-operator' };
 /** The Pods that can remove a gate. The binding of the chart's gate policy selects them too. */
-const RELEASERS = 'app.kubernetes.io/component in (operator,watchdog)';
+const GATE_REMOVERS = 'app.kubernetes.io/component in (operator,watchdog)';
 /** Time for a ReplicaSet to replace this Pod, or for a deletion to reach the operator's Pods. */
 const REPLACEMENT_MS = 3_000;
 
@@ -71,7 +71,7 @@ export async function ungateIfRemoved(
   const { api, clock, log } = tools;
   const { releaseNamespace, namespaces } = options;
   await sleep(clock, REPLACEMENT_MS);
-  const pods = await listAll<Pod>(api, PODS, RELEASERS, releaseNamespace);
+  const pods = await listAll<Pod>(api, PODS, GATE_REMOVERS, releaseNamespace);
   if (pods.some(({ metadata }) => metadata.deletionTimestamp === undefined)) return;
   const leases = await listMezzoLeases(api, {
     all: LEASES_OF_ALL_RELEASES,

@@ -40,10 +40,10 @@ const isNominatedByMezzo = ({ metadata, status }: Pod): boolean =>
   metadata.annotations?.[ANNOTATION.agent] === status?.nominatedNodeName;
 
 /**
- * Removes Mezzo's gates and nominations, and returns the number of gates. Released Pods keep their
+ * Removes Mezzo's gates and nominations, and returns the number of gates. Admitted Pods keep their
  * record, so a later installation charges them as before.
  */
-export async function releaseGuests(tools: CommandTools): Promise<number> {
+export async function ungateGuests(tools: CommandTools): Promise<number> {
   const { api, log } = tools;
   const { ungated, failures } = await ungatePods(tools, { cause: 'Mezzo was uninstalled' });
   log.info('gates removed', { count: ungated });

@@ -35,7 +35,7 @@ import { REVOCABLE_CPU } from '../../tasks/taskView.ts';
 import { ignoreMissing, inParallel, listAll, listIn, type Namespaces } from '../objects.ts';
 import type { CommandTools } from '../tools.ts';
 import { unboundPods } from '../ungate/ungatePods.ts';
-import { releaseGuests, stopGating } from './guests.ts';
+import { stopGating, ungateGuests } from './guests.ts';
 import { operatorRuns, stopOperator } from './operatorPods.ts';
 import type { UninstallOptions, UninstallReport } from './types.ts';
 
@@ -113,7 +113,7 @@ export async function uninstall(
   const nodesCleaned = await cleanNodes(tools);
   await ignoreMissing(tools.api.delete(LEASES, lease));
   await deleteAll(tools, [POD_SETS], undefined);
-  const gatesRemoved = await releaseGuests(tools);
+  const gatesRemoved = await ungateGuests(tools);
   await deleteMeasurements(tools, options.namespace);
   return { jobsDeleted, tasksLeftAfterStop: left, finalizersRemoved, nodesCleaned, gatesRemoved };
 }

@@ -10,15 +10,15 @@ import { CachedCluster, seenNodeOf } from '../../placement/gather/seenCluster.ts
 import { type Controller, isSpecChange, type Watch, watch } from '../../runtime/controller.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
+import { admitPatch } from '../../tasks/admitGuest.ts';
 import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
 import { killTask } from '../../tasks/killTask.ts';
-import { releasePatch } from '../../tasks/releaseGuest.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Consumption } from '../decideOverruns.ts';
 import { gatherRoleTasks, type RoleTaskSources } from '../gatherRoleTasks.ts';
 import type { GuestTools } from '../guestTools.ts';
 import type { GuestPod } from '../rules/members.ts';
-import { needsOf, releasedPod } from '../rules/needs.ts';
+import { asAdmittedGuest, needsOf } from '../rules/needs.ts';
 import { type DaemonQuota, slotOf, withoutDaemons } from './daemonQuota.ts';
 import { type DaemonStep, decideDaemons } from './decideDaemons.ts';
 import { wouldPreemptOtherRole } from './wouldPreempt.ts';
@@ -124,8 +124,8 @@ export class DaemonController implements Controller {
     const { kube, clock } = this.#options;
     // The chart's policy lets nobody resize an unplaced Pod until it is bound.
     const task = { group: needsOf(pod).group, instance: 0, unplaced: true } as const;
-    const released = releasedPod(pod, task, clock.nowMs());
-    const patch = releasePatch(pod, released);
+    const admitted = asAdmittedGuest(pod, task, clock.nowMs());
+    const patch = admitPatch(pod, admitted);
     await kube.patch(PODS, keyOf(pod), 'merge', patch).catch(ignoring('notFound', 'conflict'));
   }
 

@@ -75,7 +75,7 @@ export function decideOwnerTerms(facts: OwnerFacts): (pod: Pod) => OwnerTerms {
 }
 
 const startedInGang = ({ guest }: Pod): boolean =>
-  guest?.releasedAtMs !== undefined && guest.set.startsWith(GANG_PREFIX);
+  guest?.admittedAtMs !== undefined && guest.set.startsWith(GANG_PREFIX);
 
 const withMarksOf = (object: KubeObject, above: KubeObject): KubeObject => ({
   ...above,

@@ -27,23 +27,23 @@ test.each<{ when: string; spec: PodGroupSpec; pods: GuestPod[]; size: number; ma
 });
 
 const GROUP = { kind: 'read', minCount: 2, size: 2, mayBind: true } as const;
-const released = (name: string, createdMs = 1000, group: GroupReading = GROUP) =>
-  guestPod(name, 'released', {
+const admitted = (name: string, createdMs = 1000, group: GroupReading = GROUP) =>
+  guestPod(name, 'admitted', {
     createdMs,
     annotations: { [ANNOTATION.agent]: 'node-1' },
     guest: { reading: { of: { kind: 'Job', name: 'a' }, group } },
   });
-const [A, B] = [released('a'), released('b')];
+const [A, B] = [admitted('a'), admitted('b')];
 
 // biome-ignore format: a table
 test.each([
   { when: 'the minimum has waited 2 s for a gated Pod', pods: [A, B, GATED], bound: 'a b' },
   { when: 'a bound Pod completes the minimum', pods: [A, MEMBER, GATED], bound: 'a' },
-  { when: 'a release is younger', pods: [A, released('b', 1001), GATED], bound: '' },
-  { when: 'a Pod has lost its capacity', pods: [A, released('lost'), GATED], bound: '' },
+  { when: 'a release is younger', pods: [A, admitted('b', 1001), GATED], bound: '' },
+  { when: 'a Pod has lost its capacity', pods: [A, admitted('lost'), GATED], bound: '' },
   { when: 'no Pod has a gate', pods: [A, B], bound: '' },
   { when: 'a Pod has a foreign gate', pods: [A, B, GATED, guestPod('f', 'gated', { spec: { schedulingGates: [{ name: 'other' }] } })], bound: '' },
-  { when: 'only kube-scheduler knows the rules', pods: [released('a', 0, { ...GROUP, mayBind: false }), B, GATED], bound: '' },
+  { when: 'only kube-scheduler knows the rules', pods: [admitted('a', 0, { ...GROUP, mayBind: false }), B, GATED], bound: '' },
   { when: 'no Pod is released', pods: [GATED], bound: '' },
 ])('if $when, Mezzo binds "$bound"', ({ pods, bound }) => {
   const canStart = ({ metadata }: GuestPod) => metadata.name !== 'lost';

@@ -17,8 +17,8 @@ export interface PodGroupSpec {
   readonly parentCompositePodGroupName?: string;
 }
 
-/** The other members of a group that has room are released within this time. */
-export const RELEASES_MS = 2_000;
+/** The other members of a group that has room are admitted within this time. */
+export const ADMIT_GROUP_MS = 2_000;
 
 /** Returns what a PodGroup means for its live Pods. */
 export function decidePodGroup(spec: PodGroupSpec, pods: readonly Pod[]): GroupReading {
@@ -38,7 +38,10 @@ interface BindingFacts {
   readonly nowMs: number;
 }
 
-/** Returns those of a group's live Pods that Mezzo binds: released ones that wait only for its gate on others. */
+/**
+ * Returns those of a group's live Pods that Mezzo binds: admitted ones that wait only for its gate
+ * on others.
+ */
 export function decideBindings(
   pods: readonly Pod[],
   { canStart, nowMs }: BindingFacts,
@@ -49,7 +52,9 @@ export function decideBindings(
     .filter(isGuestPod)
     .filter(
       (pod) =>
-        isUnbound(pod) && (pod.guest.releasedAtMs ?? nowMs) + RELEASES_MS <= nowMs && canStart(pod),
+        isUnbound(pod) &&
+        (pod.guest.admittedAtMs ?? nowMs) + ADMIT_GROUP_MS <= nowMs &&
+        canStart(pod),
     );
   const group = ready[0]?.guest.reading?.group;
   if (group?.kind !== 'read' || !group.mayBind) return [];

@@ -8,7 +8,7 @@ import {
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { type GuestShape, guestPod } from '../../../../test/support/guestPod.ts';
 import { admittedAsOf } from '../../tasks/admittedAs.ts';
-import { givesWay, needsOf, releasedPod } from './needs.ts';
+import { asAdmittedGuest, givesWay, needsOf } from './needs.ts';
 
 const gated = (shape: GuestShape = {}) => guestPod('a', 'gated', shape);
 const running = (image: string, priority: number) => ({
@@ -38,7 +38,7 @@ test.each([
   { pod: 'a pause Pod', object: gated(running('pause', -1)), has: { neverPreempts: expect.stringContaining('pause Pod') } },
   { pod: 'a bare preemptible Pod', object: gated({ owner: '' }), has: { isRankedByDefault: undefined, onlyReclaims: undefined, controller: undefined } },
   { pod: 'a replica of production', object: gated({ guest: PRODUCTION }), has: { isRankedByDefault: true, onlyReclaims: undefined } },
-  { pod: 'a database that was released with a priority', object: { ...guestPod('a', 'released', { admittedAs: { priority: 5 } }), protectedBy: NAMESPACE_PROTECT_STATEFUL }, has: { isRankedByDefault: undefined } },
+  { pod: 'a database that was released with a priority', object: { ...guestPod('a', 'admitted', { admittedAs: { priority: 5 } }), protectedBy: NAMESPACE_PROTECT_STATEFUL }, has: { isRankedByDefault: undefined } },
   { pod: 'a replica with a budget and a named tier', object: { ...gated(NAMED), budget: { name: 'pdb', desiredHealthy: 1 } }, has: { isTierNamed: true, budget: { name: 'pdb', desiredHealthy: 1 } } },
   { pod: "a Job's Pod with a budget", object: { ...gated({ owner: 'Job/a' }), budget: { name: 'pdb', desiredHealthy: 1 } }, has: { budget: undefined } },
 ])('the task group of $pod', ({ object, has }) => {
@@ -83,12 +83,12 @@ test('a release records the terms, and drops what the author said about agents',
     annotations,
     guest: { reading, gang: { size: 2 }, isWaiting: true },
   });
-  const released = releasedPod(
+  const admitted = asAdmittedGuest(
     pod,
     { instance: 3, group: { ...needsOf(pod).group, devices: { gpus: 1000 } } },
     5000,
   );
-  expect(admittedAsOf(released)).toEqual({
+  expect(admittedAsOf(admitted)).toEqual({
     uid: 'a',
     role: 'web',
     tier: 'preemptible',
@@ -100,13 +100,13 @@ test('a release records the terms, and drops what the author said about agents',
     gangSize: 2,
     maxRunSeconds: 0,
   });
-  expect(released).toMatchObject({
-    guest: { instance: 3, isWaiting: false, releasedAtMs: 5000 },
+  expect(admitted).toMatchObject({
+    guest: { instance: 3, isWaiting: false, admittedAtMs: 5000 },
     metadata: {
       labels: { [ADMITTED_LABEL]: 'true' },
       annotations: { [ANNOTATION.resources]: '{"gpus":"1"}' },
     },
   });
-  expect(released.status).toEqual({ phase: 'Pending' });
-  expect(Object.keys(released.metadata.annotations ?? {})).toHaveLength(3);
+  expect(admitted.status).toEqual({ phase: 'Pending' });
+  expect(Object.keys(admitted.metadata.annotations ?? {})).toHaveLength(3);
 });

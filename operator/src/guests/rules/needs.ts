@@ -120,8 +120,8 @@ const runLimitOf = (pod: GuestPod): number | undefined =>
   admittedAsOf(pod)?.maxRunSeconds ??
   (pod.guest.reading?.source && (pod.guest.reading.maxRunSeconds ?? 0));
 
-/** Returns the guest as it will be after its release, except for its agent. */
-export function releasedPod(
+/** Returns the guest as it will be after its admission, except for its agent. */
+export function asAdmittedGuest(
   pod: GuestPod,
   task: Pick<PendingTask, 'instance' | 'group'> & Pick<AdmittedAs, 'unplaced'>,
   nowMs: number,
@@ -153,7 +153,7 @@ export function releasedPod(
   const devices = group.devices && JSON.stringify(formatResources(group.devices));
   return {
     ...pod,
-    guest: { ...pod.guest, instance, isWaiting: false, releasedAtMs: nowMs },
+    guest: { ...pod.guest, instance, isWaiting: false, admittedAtMs: nowMs },
     metadata: {
       ...pod.metadata,
       labels: { ...labels, [ADMITTED_LABEL]: 'true' },

@@ -14,6 +14,8 @@ export const outranks = ({ spec }: Pod, other: Pod): boolean =>
 export const isIrreplaceable = (pod: GuestPod): boolean =>
   controllerOf(pod) === undefined && pod.guest.tier === 'production';
 
-/** True if the release of a guest was interrupted. kube-scheduler would keep its room for ever. */
+/**
+ * True if the admission of a guest was interrupted. kube-scheduler would keep its room for ever.
+ */
 export const hasStaleNomination = ({ guest, status }: GuestPod): boolean =>
   guest.isWaiting && Boolean(status?.nominatedNodeName);

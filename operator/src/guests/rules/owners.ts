@@ -7,7 +7,7 @@ import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 /** The start of the names of the PodSets that are gangs. */
 export const GANG_PREFIX = 'gang-';
 
-/** True if the Pod was released as a member of a gang, or can still become one. */
+/** True if the Pod was admitted as a member of a gang, or can still become one. */
 export const isInGang = (pod: Pod): boolean =>
   hasAdmissionGate(pod) || admittedAsOf(pod)?.set.startsWith(GANG_PREFIX) === true;
 

@@ -42,7 +42,7 @@ export const needsOwnerLabels = (pod: Pod, facts: QueueFacts): boolean =>
   (facts.priorityClasses !== undefined &&
     !(admittedAsOf(pod) ?? settingOf(pod, GUEST_SETTING.priority) ?? priorityClassOf(pod)));
 
-/** In the record of a release, 0 stands for the default priority. */
+/** In the record of an admission, 0 stands for the default priority. */
 const withValue = (settings: Settings, priority: number): Settings =>
   priority === 0 ? settings : { ...settings, priority, classPriority: priority };
 

@@ -171,7 +171,7 @@ function ownedGang({ owner, name, parts, part }: Membership, errors: string[]): 
   return { gangName: name };
 }
 
-/** Returns the size of the gang that the Pod's Job asks for. The release records it. */
+/** Returns the size of the gang that the Pod's Job asks for. The admission records it. */
 export const jobGangSizeOf = (pod: Pod, reading = pod.guest?.reading): number | undefined =>
   (admittedAsOf(pod) ?? reading)?.gangSize;
 

@@ -17,7 +17,7 @@ import {
 
 const admitted = (shape: GuestShape = {}) => guestPod('a', 'ready', shape);
 const unadmitted = (shape: GuestShape = {}) =>
-  admitted({ ...shape, guest: { releasedAtMs: undefined, ...shape.guest } });
+  admitted({ ...shape, guest: { admittedAtMs: undefined, ...shape.guest } });
 const task = (annotations = {}): Pod => ({
   metadata: { name: 'a', annotations },
   spec: { containers: [] },
@@ -65,9 +65,9 @@ const FIXED = { isEvictable: false };
 // biome-ignore format: a table
 test.each([
   { when: 'it waited without a gate', before: WAITING, after: admitted(), is: true },
-  { when: 'it was released without a node', before: guestPod('a', 'released', { admittedAs: { unplaced: true } }), after: admitted(), is: true },
+  { when: 'it was released without a node', before: guestPod('a', 'admitted', { admittedAs: { unplaced: true } }), after: admitted(), is: true },
   { when: 'it was bound before', before: admitted({ admittedAs: { unplaced: true } }), after: admitted(), is: false },
-  { when: 'it was released with a node', before: guestPod('a', 'released', { admittedAs: {} }), after: admitted(), is: false },
+  { when: 'it was released with a node', before: guestPod('a', 'admitted', { admittedAs: {} }), after: admitted(), is: false },
   { when: 'it had a gate', before: guestPod('a', 'gated'), after: admitted(), is: false },
   { when: 'another client removed its gate', before: WAITING, after: admitted({ guest: { isUngated: true } }), is: false },
   { when: 'nothing would replace it', before: WAITING, after: admitted({ guest: FIXED }), is: false },

@@ -21,12 +21,12 @@ export function isHeldToLimits(pod: Pod, isAdmittedNamespace: boolean): boolean 
   // Mezzo itself resizes an executor, by the offers that its framework has accepted.
   if (guest === undefined) return metadata.annotations?.[ANNOTATION.executorInfo] === undefined;
   if (isNeverGated(pod) || metadata.annotations?.[ABOVE_LIMIT] === 'true') return false;
-  return isAdmittedNamespace || guest.releasedAtMs !== undefined;
+  return isAdmittedNamespace || guest.admittedAtMs !== undefined;
 }
 
 /** True for a guest that has a node, although Mezzo has not admitted it. */
 export const isUnadmitted = (pod: Pod): boolean =>
-  pod.guest !== undefined && pod.guest.releasedAtMs === undefined && hasNode(pod);
+  pod.guest !== undefined && pod.guest.admittedAtMs === undefined && hasNode(pod);
 
 /** True for a guest that was created with a node, so that it got no gate. */
 export const avoidsGate = (pod: Pod): boolean =>

@@ -67,7 +67,7 @@ test.each<{ when: string; pods: GuestPod[]; record?: StuckPlan['record']; leadsS
   { when: 'it has been gone for 10 minutes', pods: [A, B], record: { ...OLD, since: at(40), clearSince: at(50) }, plan: {} },
   { when: 'the gang is not ready then', pods: [A, member('b', 'starting')], record: { ...OLD, since: at(40), clearSince: at(50) }, plan: { record: { ...OLD, clearSince: at(50) } } },
   { when: 'it is not ready, but has never timed out', pods: [A, member('b', 'starting')], record: { ...OLD, timeouts: 0, clearSince: at(50) }, plan: {} },
-  { when: 'a stop is recorded', pods: [A, member('r', 'released')], record: STOPPED, plan: { record: STOPPED, victims: [A], fault: fault('GangStopping', 'being stopped: before'), wakeAtMs: 3_605_000 } },
+  { when: 'a stop is recorded', pods: [A, member('r', 'admitted')], record: STOPPED, plan: { record: STOPPED, victims: [A], fault: fault('GangStopping', 'being stopped: before'), wakeAtMs: 3_605_000 } },
   { when: 'the last member is stopping', pods: [member('l', 'leaving', { createdMs: 3_590_000 }), member('m', 'leaving')], record: STOPPED, plan: { record: STOPPED, victims: [], fault: fault('GangStopping', 'before'), wakeAtMs: 3_605_000 } },
   { when: 'the stop has failed for 30 s', pods: [A, STUCK], record: { ...OLD, stoppedAt: at(59.5) }, plan: timer(60, 1) },
   { when: 'a new leader completes an old stop', pods: [A], record: { ...OLD, stoppedAt: at(1) }, leadsSinceMs: 3_590_000, plan: expect.objectContaining({ victims: [A] }) },

@@ -103,7 +103,7 @@ function decideTimeout(facts: Facts, pod: GuestPod): StuckPlan {
   const exemption = whyExempt(staying);
   if (exemption !== undefined)
     return { warning: warn(`the gang is not evicted, because ${exemption}`) };
-  const startMs = staying.reduce((ms, { guest }) => Math.min(ms, guest.releasedAtMs ?? ms), nowMs);
+  const startMs = staying.reduce((ms, { guest }) => Math.min(ms, guest.admittedAtMs ?? ms), nowMs);
   const since = isoTime(Math.max(timeOf(old?.since) ?? nowMs, startMs));
   const record = { message, timeouts: old?.timeouts ?? 0, since };
   const dueMs = parseTime(since) + timeoutOf(facts);

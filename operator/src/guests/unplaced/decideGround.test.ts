@@ -8,7 +8,7 @@ import type { RoleOrder } from '../../placement/roleOrder.ts';
 import type { GuestPod } from '../rules/members.ts';
 import { needsOf } from '../rules/needs.ts';
 import { type Candidate, Grounds } from './decideGround.ts';
-import { decideReleases } from './decideReleases.ts';
+import { decideGuestsToAdmit } from './decideGuestsToAdmit.ts';
 
 /** A node of 2 CPUs. */
 interface Node extends Partial<SeenNode> {
@@ -113,28 +113,28 @@ const ofRole = (role: string, name: string, shape: GuestShape = { cpus: 3 }) =>
     guest: { role: role as GuestPod['guest']['role'], set: name },
   });
 const LARGE = ofRole('web', 'a');
-const unplaced = (name: string, phase: 'released' | 'unschedulable' = 'unschedulable') =>
+const unplaced = (name: string, phase: 'admitted' | 'unschedulable' = 'unschedulable') =>
   guestPod(name, phase, { owner: `Deployment/${name}`, guest: { set: name } });
 const several = (count: number) => Array.from({ length: count }, (_, at) => unplaced(`u${at}`));
 const SMALL = ['a', 'b', 'c'].map((name) => candidate(name));
 
 // biome-ignore format: a table
-test.each<{ when: string; lines: Candidate[][]; unplaced?: GuestPod[]; canGrow?: boolean; released: string }>([
-  { when: 'a Pod has suited no node for 10 s', lines: [[LARGE]], released: 'a' },
-  { when: 'it has waited less', lines: [[candidate('a', { cpus: 3 }, 9_999)]], released: '' },
-  { when: 'placeholders ask for nodes', lines: [[LARGE], [candidate('b', { cpus: 3 }, 300_000)]], canGrow: true, released: 'b' },
-  { when: 'two Pods wait for the same nodes', lines: [[LARGE, LARGE]], released: 'a' },
-  { when: 'a Pod of its PodSet is unplaced', lines: [[LARGE]], unplaced: [unplaced('a')], released: '' },
-  { when: 'its role has 9 unplaced Pods', lines: [[LARGE], [ofRole('web', 'b')], [ofRole('x', 'c')]], unplaced: several(9), released: 'a c' },
-  { when: 'a limit refuses a Pod', lines: [[ofRole('web', 'refused')], [LARGE]], released: 'a' },
-  { when: 'two roles wait', lines: [[ofRole('x', 'c')], [ofRole('x', 'd')], [LARGE], [ofRole('web', 'b')]], released: 'a c b d' },
-  { when: 'lower Pods leave capacity for two', lines: [SMALL], unplaced: several(10), released: 'a b' },
-  { when: 'kube-scheduler has not tried an earlier Pod', lines: [SMALL, [ofRole('web', 'z')]], unplaced: [unplaced('t'), unplaced('u', 'released')], released: 'z' },
-])('if $when, one round releases "$released"', ({ lines, unplaced: before = [], canGrow = false, released }) => {
+test.each<{ when: string; lines: Candidate[][]; unplaced?: GuestPod[]; canGrow?: boolean; admitted: string }>([
+  { when: 'a Pod has suited no node for 10 s', lines: [[LARGE]], admitted: 'a' },
+  { when: 'it has waited less', lines: [[candidate('a', { cpus: 3 }, 9_999)]], admitted: '' },
+  { when: 'placeholders ask for nodes', lines: [[LARGE], [candidate('b', { cpus: 3 }, 300_000)]], canGrow: true, admitted: 'b' },
+  { when: 'two Pods wait for the same nodes', lines: [[LARGE, LARGE]], admitted: 'a' },
+  { when: 'a Pod of its PodSet is unplaced', lines: [[LARGE]], unplaced: [unplaced('a')], admitted: '' },
+  { when: 'its role has 9 unplaced Pods', lines: [[LARGE], [ofRole('web', 'b')], [ofRole('x', 'c')]], unplaced: several(9), admitted: 'a c' },
+  { when: 'a limit refuses a Pod', lines: [[ofRole('web', 'refused')], [LARGE]], admitted: 'a' },
+  { when: 'two roles wait', lines: [[ofRole('x', 'c')], [ofRole('x', 'd')], [LARGE], [ofRole('web', 'b')]], admitted: 'a c b d' },
+  { when: 'lower Pods leave capacity for two', lines: [SMALL], unplaced: several(10), admitted: 'a b' },
+  { when: 'kube-scheduler has not tried an earlier Pod', lines: [SMALL, [ofRole('web', 'z')]], unplaced: [unplaced('t'), unplaced('u', 'admitted')], admitted: 'z' },
+])('if $when, one round releases "$released"', ({ lines, unplaced: before = [], canGrow = false, admitted }) => {
   const shares = new Map([['web', 0], ['x', 0.5]]);
   const shareOf = (role: string) => shares.get(role) ?? 0;
   const order = { compare: (left: string, right: string) => shareOf(left) - shareOf(right), charge: (role: string) => shares.set(role, shareOf(role) + 1) };
   const withinLimits = ({ pod }: Candidate) => (pod.metadata.name === 'refused' ? undefined : pod);
   const facts = { lines, unplaced: before, grounds: groundsOn([{ lower: TWO }]), order: () => order as unknown as RoleOrder, withinLimits, canGrow, nowMs: 500_000 };
-  expect(Array.from(decideReleases(facts), ({ pod }) => pod.metadata.name).join(' ')).toBe(released);
+  expect(Array.from(decideGuestsToAdmit(facts), ({ pod }) => pod.metadata.name).join(' ')).toBe(admitted);
 });

@@ -41,7 +41,7 @@ export interface Candidate {
   readonly task: PendingTask;
 }
 
-/** Why a Pod is released without a node. None is a share, a quota or held room. */
+/** Why a Pod is admitted without a node. None is a share, a quota or held room. */
 export const GROUNDS = {
   noNode: 'no node has its size, labels or taints',
   uncounted: 'no node lists one of its resources, which an extender of kube-scheduler may provide',
@@ -96,7 +96,7 @@ export const requestsOf = (pods: readonly Pod[]): Resources =>
 /** Decides whether a Pod waits for something that Mezzo does not govern. It serves one round. */
 export class Grounds {
   readonly #facts: Facts;
-  /** The Pods that this round has released, on the nodes where they are expected. */
+  /** The Pods that this round has admitted, on the nodes where they are expected. */
   readonly #assumed: { readonly seen: SeenPod; readonly resources: Resources }[] = [];
   readonly #found = new Map<string, Search>();
   readonly #usedOn = memoize((site: Site) => requestsOf(site.pods()));
@@ -151,7 +151,7 @@ export class Grounds {
     return choices.length === 0 ? {} : { kind, choices, fitsBeside };
   }
 
-  /** Counts a released Pod in the following decisions. */
+  /** Counts an admitted Pod in the following decisions. */
   assume({ pod, task }: Candidate, { node }: Site): void {
     const seen = { ...seenPodOf(pod), node: node.name };
     this.#assumed.push({ seen, resources: task.group.resources });

@@ -23,15 +23,19 @@ import type { Holds } from '../../scheduler/holds/holds.ts';
 import type { PlaceholderController } from '../../scheduler/placeholders/placeholderController.ts';
 import { tasksBehind } from '../../scheduler/queue/backlogs.ts';
 import type { WorkloadScheduler } from '../../scheduler/queue/workloadScheduler.ts';
+import { admitPatch } from '../../tasks/admitGuest.ts';
 import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
-import { releasePatch } from '../../tasks/releaseGuest.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { type Consumption, fitsLimits } from '../decideOverruns.ts';
 import type { GuestTools } from '../guestTools.ts';
 import { type GuestPod, isGuestPod } from '../rules/members.ts';
-import { releasedPod } from '../rules/needs.ts';
+import { asAdmittedGuest } from '../rules/needs.ts';
 import { type Candidate, GROUNDS, Grounds, type Site } from './decideGround.ts';
-import { decideReleases, RELEASES_PER_ROUND, type Release } from './decideReleases.ts';
+import {
+  ADMITTED_PER_ROUND,
+  decideGuestsToAdmit,
+  type GuestToAdmit,
+} from './decideGuestsToAdmit.ts';
 import type { UnplacedGuests } from './unplacedGuests.ts';
 
 interface Options extends GuestTools {
@@ -47,7 +51,7 @@ interface Options extends GuestTools {
 const ROUND_MS = 1_000;
 
 /**
- * Releases a Pod without a node if it waits for something that Mezzo does not govern. Then
+ * Admits a Pod without a node if it waits for something that Mezzo does not govern. Then
  * kube-scheduler, autoscalers and its owner act as they would without Mezzo.
  * design/managed-pods.md has the reasons.
  */
@@ -66,11 +70,11 @@ export class UnplacedController implements Controller {
   async reconcile(): Promise<WorkResult> {
     if (this.#options.world.pods.byIndex('unboundGuest', 'gated').length === 0)
       return { kind: 'awaitChange', restMs: ROUND_MS };
-    await Promise.all(Array.from(this.#decide(), (release) => this.#release(release)));
+    await Promise.all(Array.from(this.#decide(), (guest) => this.#admit(guest)));
     return { kind: 'requeueAfter', delayMs: ROUND_MS, restMs: ROUND_MS };
   }
 
-  #decide(): Iterable<Release> {
+  #decide(): Iterable<GuestToAdmit> {
     const { allocation, unplaced, scheduler, clock, world } = this.#options;
     const isDue = ({ sinceMs, group }: PendingTask): boolean =>
       clock.nowMs() - sinceMs >= ROUND_MS && !group.takesOnlyFreeRoom;
@@ -88,8 +92,8 @@ export class UnplacedController implements Controller {
     );
     const behind = scheduler.backlogs
       .among(heads)
-      .flatMap((backlog) => tasksBehind(backlog, RELEASES_PER_ROUND).filter(isDue));
-    return decideReleases({
+      .flatMap((backlog) => tasksBehind(backlog, ADMITTED_PER_ROUND).filter(isDue));
+    return decideGuestsToAdmit({
       lines: [...lines, ...this.#lines(behind)],
       unplaced: unplaced.list(),
       grounds,
@@ -125,17 +129,17 @@ export class UnplacedController implements Controller {
     // The promise names no pool, and a production Pod could not be taken back from one with a limit.
     const unbound = group.tier === 'production' ? unbounded(task.resources) : {};
     const hasQuota = (pool: string): boolean => fitsLimits(limits, task, { pool, unbound });
-    const recorded = releasedPod(pod, { instance, group, unplaced: true }, clock.nowMs());
+    const recorded = asAdmittedGuest(pod, { instance, group, unplaced: true }, clock.nowMs());
     return pinUnplaced(this.#options, recorded, group, hasQuota) as GuestPod | undefined;
   }
 
-  /** A failed release leaves the Pod gated, so the next round tries again. */
-  async #release({ pod, released, ground: { kind } }: Release): Promise<void> {
+  /** A failed admission leaves the Pod gated, so the next round tries again. */
+  async #admit({ pod, admitted, ground: { kind } }: GuestToAdmit): Promise<void> {
     const { kube, recorder, unplaced, placeholders, log } = this.#options;
-    const patch = releasePatch(pod, released);
+    const patch = admitPatch(pod, admitted);
     try {
-      await unplaced.whileReleasing(released, async () => {
-        await placeholders?.handOver(released);
+      await unplaced.whileAdmitting(admitted, async () => {
+        await placeholders?.handOver(admitted);
         await kube.patch(PODS, keyOf(pod), 'merge', patch);
       });
       const note = `Mezzo has left the Pod to kube-scheduler, because ${GROUNDS[kind]}; it counts in the limits of role \`${pod.guest.role}\``;

@@ -20,7 +20,9 @@ import { PodPriorities } from './podPriorities.ts';
 /** Covers the default grace period of kube-scheduler's victims. */
 const SCHEDULER_PATIENCE_MS = 45_000;
 
-/** The guests that were released without a node, and have none yet. Their quota is promised to them. */
+/**
+ * The guests that were admitted without a node, and have none yet. Their quota is promised to them.
+ */
 export class UnplacedGuests {
   readonly priorities: PodPriorities;
   /** The Pods of DaemonSets, which never wait for room in Mezzo's queue. */
@@ -28,7 +30,7 @@ export class UnplacedGuests {
   /** The uids of the waiting Pods that the last round has considered. */
   considered: ReadonlySet<string | undefined> = new Set();
   readonly #world: Pick<World, 'pods' | 'pools'>;
-  readonly #releasing = new Set<GuestPod>();
+  readonly #admitting = new Set<GuestPod>();
 
   constructor(options: DaemonQuotaOptions, ownNamespace: string) {
     this.daemons = new DaemonQuota(options);
@@ -41,11 +43,11 @@ export class UnplacedGuests {
     const untried = this.list().filter((pod) => !isUnschedulable(pod));
     // Until their victims have ended, the node of these Pods looks fuller than it will be.
     const nominated = this.#world.pods
-      .byIndex('unboundGuest', 'released')
+      .byIndex('unboundGuest', 'admitted')
       .filter((pod) => admittedAsOf(pod)?.unplaced);
     const sets = new Set(
       [...untried, ...nominated]
-        .filter(({ guest }) => nowMs < (guest?.releasedAtMs ?? 0) + SCHEDULER_PATIENCE_MS)
+        .filter(({ guest }) => nowMs < (guest?.admittedAtMs ?? 0) + SCHEDULER_PATIENCE_MS)
         .flatMap(podSetKeysOf),
     );
     return ({ group, gatedUid, podName: name }) => {
@@ -57,21 +59,21 @@ export class UnplacedGuests {
     };
   };
 
-  /** Counts a Pod from the start of its release until the cache has a later version of it. */
-  async whileReleasing(pod: GuestPod, release: () => Promise<unknown>): Promise<void> {
-    this.#releasing.add(pod);
-    await release().catch((error: unknown) => {
-      this.#releasing.delete(pod);
+  /** Counts a Pod from the start of its admission until the cache has a later version of it. */
+  async whileAdmitting(pod: GuestPod, admit: () => Promise<unknown>): Promise<void> {
+    this.#admitting.add(pod);
+    await admit().catch((error: unknown) => {
+      this.#admitting.delete(pod);
       throw error;
     });
   }
 
   list(): readonly GuestPod[] {
     const { pods } = this.#world;
-    for (const pod of this.#releasing)
+    for (const pod of this.#admitting)
       if (pods.get(pod.metadata)?.metadata.resourceVersion !== pod.metadata.resourceVersion)
-        this.#releasing.delete(pod);
-    return [...pods.byIndex(UNPLACED, UNPLACED).filter(isGuestPod), ...this.#releasing];
+        this.#admitting.delete(pod);
+    return [...pods.byIndex(UNPLACED, UNPLACED).filter(isGuestPod), ...this.#admitting];
   }
 
   /** A Pod has one promise for each of its pools. The ledger counts it once under every limit. */
@@ -89,7 +91,7 @@ export class UnplacedGuests {
 }
 
 /**
- * Returns the pools that a released Pod's node selector, node affinity and pin name, or else the
+ * Returns the pools that an admitted Pod's node selector, node affinity and pin name, or else the
  * default pool. It reads no node, because the Pod may wait for a pool that has none.
  */
 function requiredPools(objects: readonly PoolObject[], pod: Pod): readonly string[] {

@@ -17,7 +17,7 @@ import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 /** A service that has Pods waiting behind the gate. */
 export interface WaitingService {
   readonly waiting: readonly Pod[];
-  /** When Mezzo last released one of the service's Pods into a vacancy. */
+  /** When Mezzo last admitted one of the service's Pods into a vacancy. */
   readonly lastSuccessionMs: number;
   /** When one of the service's Pods was last preempted. */
   readonly lastPreemptedMs: number;
@@ -40,8 +40,8 @@ export interface FreeAgent {
  */
 const MARGIN_MS = 10_000;
 /**
- * A rollout counts as active if Mezzo released one of its successors within this time before the
- * operator stopped. An active rollout may have deleted another old Pod since that release.
+ * A rollout counts as active if Mezzo admitted one of its successors within this time before the
+ * operator stopped. An active rollout may have deleted another old Pod since that admission.
  */
 const ROLLOUT_STEP_MS = 60_000;
 const MAX_MISSED = 200;

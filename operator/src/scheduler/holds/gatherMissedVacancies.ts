@@ -51,7 +51,7 @@ export function gatherMissedVacancies(sources: Sources, awayFromMs: number): rea
     const { status } = podSets.get({ ...metadata, name: guest?.set ?? '' }) ?? {};
     return {
       waiting,
-      lastSuccessionMs: Math.max(...successors.map((pod) => pod.guest?.releasedAtMs ?? 0)),
+      lastSuccessionMs: Math.max(...successors.map((pod) => pod.guest?.admittedAtMs ?? 0)),
       lastPreemptedMs: Math.max(...(status?.preempted ?? []).map(({ at }) => timeOf(at) ?? 0)),
       placed: placed[0],
       vacancies: sources.successors.vacanciesOfOwner(owner).length,

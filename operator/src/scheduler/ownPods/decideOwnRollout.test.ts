@@ -29,12 +29,12 @@ const old = (
   ...more,
 });
 const [A, B] = [old('a'), old('b')];
-const waiting = (spec: Partial<Pod['spec']>) => own('new', 'released', { spec });
+const waiting = (spec: Partial<Pod['spec']>) => own('new', 'admitted', { spec });
 const spreading = (whenUnsatisfiable: 'DoNotSchedule' | 'ScheduleAnyway') => ({
   topologySpreadConstraints: [{ maxSkew: 1, topologyKey: 'zone', whenUnsatisfiable }],
 });
 const TERMS = { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'zone' }] };
-const rival = (shape: GuestShape = {}) => [guestPod('r', 'released', shape)];
+const rival = (shape: GuestShape = {}) => [guestPod('r', 'admitted', shape)];
 
 // biome-ignore format: a table
 test.each<Partial<Parameters<typeof decideOwnRollout>[0]> & { when: string; result?: string }>([

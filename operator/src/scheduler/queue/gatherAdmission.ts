@@ -3,9 +3,9 @@ import { type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { RESOURCE_QUOTAS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { withPriorityClass } from '../../offers/placedPod.ts';
+import { refusalToAdmit } from '../../tasks/admitGuest.ts';
 import { dryRunPod } from '../../tasks/dryRunPod.ts';
 import type { LaunchFailure } from '../../tasks/launchFailure.ts';
-import { releaseRefusal } from '../../tasks/releaseGuest.ts';
 import { placesOf } from '../records/accumulationRecords.ts';
 import { isOpen } from '../records/preemptionRecords.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
@@ -52,7 +52,7 @@ export async function gatherAdmission(
   // A guest's Pod already exists, so the ResourceQuotas already count it. The API server can
   // refuse only the patch that removes its gate.
   if (written.guest !== undefined) {
-    const failure = !demand.task.isExpected && (await releaseRefusal(sources.kube, written));
+    const failure = !demand.task.isExpected && (await refusalToAdmit(sources.kube, written));
     return failure ? { limit: { pods: 0, failure } } : await ofExpected(sources, workload, tasks);
   }
   const answer = await dryRunPod(sources.kube, written);

@@ -19,7 +19,7 @@ export function decideGangLoss(
   // A Pod that is being created has no time yet. Times have whole seconds, so a tie proves nothing.
   const ages = staying.map(
     ({ pod, createdAtMs }) =>
-      parseTime(loss.at) - (pod.guest?.releasedAtMs ?? (createdAtMs || Number.POSITIVE_INFINITY)),
+      parseTime(loss.at) - (pod.guest?.admittedAtMs ?? (createdAtMs || Number.POSITIVE_INFINITY)),
   );
   return ages.some((ms) => ms > 0) && ages.every((ms) => ms >= 0) ? loss : undefined;
 }

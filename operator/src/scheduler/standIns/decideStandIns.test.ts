@@ -43,7 +43,7 @@ test.each<Partial<StandInFacts> & { when: string; plan: string }>([
   { when: 'a rival could take held capacity', plan: 'create a#1' },
   { when: 'only some holds are firm', requests: [hold('a', 1, { purpose: PURPOSES.successor }), hold('b', 2, { purpose: PURPOSES.assumed }), hold('c', 3, { purpose: PURPOSES.accumulated })], plan: 'create a#1' },
   { when: 'a hold is empty', requests: [hold('a', 1, { resources: {} }), hold('b', 2, { resources: {}, needs: { cpus: 1 } })], plan: 'create b#2' },
-  { when: 'no rival could run there', rivals: [guestPod('r', 'released', { cpus: 3 }), guestPod('s', 'released', { spec: { nodeSelector: { a: 'b' } } })], plan: '' },
+  { when: 'no rival could run there', rivals: [guestPod('r', 'admitted', { cpus: 3 }), guestPod('s', 'admitted', { spec: { nodeSelector: { a: 'b' } } })], plan: '' },
   { when: 'the node is gone', nodeOf: () => undefined, existing: [nominated(A)], plan: 'delete a#1' },
   { when: 'the stand-in exists', existing: [nominated(A)], plan: '' },
   { when: 'it is not nominated yet', existing: [standInPod(A, SETTINGS)], plan: 'create a#1' },
@@ -54,7 +54,7 @@ test.each<Partial<StandInFacts> & { when: string; plan: string }>([
   { when: 'another Pod arrives too', ...BOTH, ...arriving('c#9', 'a#1'), plan: 'a#1 awaits a#1, b#2 awaits c#9' },
 ])('if $when: $plan', ({ plan, ...facts }) => {
   const nodeOf = (name: string) => ({ name, labels: {}, taints: [], capacity: { cpus: 2000 } });
-  const rivals = [guestPod('large', 'released', { cpus: 3 }), guestPod('r', 'released')];
+  const rivals = [guestPod('large', 'admitted', { cpus: 3 }), guestPod('r', 'admitted')];
   const { missing, awaited, surplus } = decideStandIns({ requests: [A], rivals, nodeOf, existing: [], ...arriving(), ...facts });
   const steps = [...missing.map((each) => `create ${holdKey(each)}`), ...Array.from(awaited, ([key, pod]) => `${standsFor(pod)} awaits ${key}`), ...surplus.map((pod) => `delete ${standsFor(pod)}`)];
   expect(steps.join(', ')).toBe(plan);
@@ -85,6 +85,6 @@ test('a Pod needs kube-scheduler for a volume claim, or for what the node does n
   };
   const volumes = [{ name: 'v', persistentVolumeClaim: { claimName: 'c' } }];
   const containers = [{ name: 'c', image: 'c', resources: { requests: { 'a.io/nic': '1' } } }];
-  const pods = [{}, { volumes }, { containers }].map((spec) => guestPod('p', 'released', { spec }));
+  const pods = [{}, { volumes }, { containers }].map((spec) => guestPod('p', 'admitted', { spec }));
   expect(pods.map((pod) => needsClaims(pod, node))).toEqual([false, true, true]);
 });

@@ -31,9 +31,9 @@ import { type Controller, type Watch, watch } from '../../runtime/controller.ts'
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import { logIfBug, tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
+import { type HandOver, isAsPlaced } from '../../tasks/admitGuest.ts';
 import { hasNode, ignoredAgentOf, isGated, isUnbound } from '../../tasks/agentOfPod.ts';
 import { nominate } from '../../tasks/handOver.ts';
-import { type HandOver, isAsPlaced } from '../../tasks/releaseGuest.ts';
 import { isReplaced, successorOf } from '../../tasks/successor.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { isUnschedulable, UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
@@ -55,7 +55,7 @@ interface Options extends Pick<SchedulerTools, 'world' | 'workloads' | 'kube' | 
   readonly signal: AbortSignal;
   readonly holds: Pick<Holds, 'allRequests'>;
   readonly allocation: Pick<AllocationState, 'unspent'>;
-  /** Returns the Pods that are being created or released. */
+  /** Returns the Pods that are being created or admitted. */
   readonly coming: () => readonly Pod[];
   /** `identity` is the name of the operator's own Pod, if it runs in one. */
   readonly settings: {

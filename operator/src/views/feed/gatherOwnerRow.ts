@@ -125,7 +125,7 @@ function podProblems(all: readonly Pod[]): readonly StatusProblem[] {
 function progressDueMs(pod: Pod): number {
   const { readySinceMs, createdAtMs } = taskViewOf(pod);
   if (readySinceMs !== undefined) return readySinceMs + WAIT_MS;
-  return (pod.guest?.releasedAtMs ?? createdAtMs) + (hasNode(pod) ? START_MS : WAIT_MS);
+  return (pod.guest?.admittedAtMs ?? createdAtMs) + (hasNode(pod) ? START_MS : WAIT_MS);
 }
 
 /** The members of a gang share a PodSet. */

@@ -82,13 +82,13 @@ function claimFor({ name, className }: ServedResource, spec: Pod['spec']): Reque
 }
 
 function waitingIn({ pods }: World, implied: readonly RequestedDevices[]): readonly Pod[] {
-  const released = implied.flatMap(({ name }) =>
+  const admitted = implied.flatMap(({ name }) =>
     pods
-      .byIndex('unboundGuest', 'released')
+      .byIndex('unboundGuest', 'admitted')
       .filter((pod) => amountOf(podRequests(pod), mesosNameOf(name)) > 0),
   );
   const claiming = pods.byIndex(WAITS_FOR_DEVICES, WAITS_FOR_DEVICES);
-  return [...claiming, ...released].filter((pod) => !hasEnded(pod));
+  return [...claiming, ...admitted].filter((pod) => !hasEnded(pod));
 }
 
 async function readDevices(

@@ -8,7 +8,7 @@
 
 - name: releaseWithoutVersion
   bug: the release of a guest does not name the Pod's version, so a late request counts
-  file: tasks/releaseGuest.ts
+  file: tasks/admitGuest.ts
   text: "      ...versionOf(current),\n"
   replacement: ''
   scenario: faults
@@ -62,7 +62,7 @@
 
 - name: releasesTwice
   bug: a released Pod is placed again
-  file: tasks/releaseGuest.ts
+  file: tasks/admitGuest.ts
   text: await record(await nominateAgent(pod));
   replacement: 'await kube.patch(PODS, keyOf(await record(await nominateAgent(pod))), ''merge'', { metadata: { annotations: { ''mezzo.dev/agent'': ''node-0'' } } });'
   scenario: untidy-guests
@@ -70,7 +70,7 @@
 
 - name: holdsGuests
   bug: a guest gets a finalizer, as a task does
-  file: tasks/releaseGuest.ts
+  file: tasks/admitGuest.ts
   text: 'labels: recorded(''labels''),'
   replacement: 'labels: recorded(''labels''), finalizers: [''mezzo.dev/task''],'
   scenario: untidy-guests
@@ -78,7 +78,7 @@
 
 - name: evictsWaiting
   bug: a nominated Pod is evicted
-  file: tasks/releaseGuest.ts
+  file: tasks/admitGuest.ts
   text: return nominated;
   replacement: await kube.evict(keyOf(pod)); return nominated;
   scenario: untidy-guests

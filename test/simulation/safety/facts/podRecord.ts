@@ -8,7 +8,7 @@ import {
   isGated,
   isInAdmittedNamespace,
   isProtectedDatabase,
-  isReleased,
+  wasAdmitted,
 } from '../../guests/guestFacts.ts';
 import { isMezzo, isTerminal, placeOf, taskRoleOf } from '../../podFacts.ts';
 import {
@@ -121,7 +121,7 @@ export function stopIntent({ pod, kind, stopped }: PodRecord): string | undefine
   return kind === 'guest' ? 'preempt' : pod.metadata.annotations?.[ANNOTATION.intent];
 }
 
-/** A Pod keeps the tier of its release, which may be older than the label that protects it. */
+/** A Pod keeps the tier of its admission, which may be older than the label that protects it. */
 function isProductionDatabase(api: FakeApiServer, pod: Pod): boolean {
   const terms = pod.metadata.annotations?.['mezzo.dev/admitted-as'];
   if (terms !== undefined) return !terms.includes('"tier":"preemptible"');
@@ -132,14 +132,14 @@ function isProductionDatabase(api: FakeApiServer, pod: Pod): boolean {
 
 function readTier(api: FakeApiServer, pod: Pod): string {
   const isCounted =
-    !isMezzo(pod) && !isGated(pod) && !isReleased(pod) && !isInAdmittedNamespace(api, pod);
+    !isMezzo(pod) && !isGated(pod) && !wasAdmitted(pod) && !isInAdmittedNamespace(api, pod);
   if (isCounted) return 'production';
   if (isExempt(pod) && !isMezzo(pod))
     return isProductionDatabase(api, pod) ? 'production' : 'preemptible';
   if (isProtectedDatabase(api, pod) && isProductionDatabase(api, pod)) return 'production';
   // Source: docs/guide/oversubscription.md. The requests of a guest count for more than its label.
   const borrows = settingOf(pod, 'tier') === 'revocable' || namedLoanOf(pod) > 0;
-  if (borrows && !isMezzo(pod) && !isGated(pod) && !isReleased(pod) && readRequests(pod.spec).cpus)
+  if (borrows && !isMezzo(pod) && !isGated(pod) && !wasAdmitted(pod) && readRequests(pod.spec).cpus)
     return 'preemptible';
   if (borrows) return 'revocable';
   return settingOf(pod, 'tier') ?? (pod.metadata.ownerReferences ? 'preemptible' : 'production');

@@ -170,7 +170,7 @@ function kindOf({ job, gang }: Demand): string {
   return gang ? 'gang' : 'task';
 }
 
-/** Kubernetes allows no change of the nodes that a released Pod may use. */
+/** Kubernetes allows no change of the nodes that an admitted Pod may use. */
 const pinnedPods = ({ facts }: Rest, { name }: Demand): readonly PodRecord[] =>
   facts.pods.filter(
     ({ pod, endedMs }) =>
@@ -195,8 +195,8 @@ const staysPinned = (rest: Rest, demand: Demand, room: string | undefined): bool
   );
 
 /**
- * Returns the nodes for which guests of the job were released of late, and bound elsewhere: two that
- * were evicted or rejected there, or one on a node that has accumulated room ever since.
+ * Returns the nodes for which guests of the job were admitted of late, and bound elsewhere: two
+ * that were evicted or rejected there, or one on a node that has accumulated room ever since.
  */
 export function missedNodes({ facts, scene }: Rest, { job }: Demand): readonly string[] {
   const guests = job.isGuest ? historyOf(facts, job) : [];

@@ -15,7 +15,7 @@ import { hasEventFor } from './concerns.ts';
 import { type Judge, pronounce, type Verdict } from './judge.ts';
 import { objectOf, readRest, workloads } from './restScene.ts';
 
-/** The first part of a gang starts, and the late part is created and released, within this time. */
+/** The first part of a gang starts, and the late part is created and admitted, within this time. */
 const START_MS = 10_000;
 
 /** Judges a move that begins now: the waiting task must fit once the moving and ending tasks are gone. */

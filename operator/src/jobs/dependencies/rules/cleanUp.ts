@@ -35,21 +35,21 @@ export const stepsOf = (job: AdhocJobObject, jobs: Neighbours): readonly AdhocJo
     )
     .flatMap((entry) => adhocParent(entry, jobs) ?? []);
 
-/** Returns the clean-ups that have been released after this step. */
+/** Returns the clean-ups that have been unblocked after this step. */
 export const cleanUpsOf = (step: AdhocJobObject, jobs: Neighbours): readonly AdhocJobObject[] =>
   adhocChildren(step, jobs).filter(
     (child) =>
-      isReleased(child) &&
+      isUnblocked(child) &&
       stepsOf(child, jobs).some(({ metadata }) => metadata.name === step.metadata.name),
   );
 
-const isReleased = (job: AdhocJobObject): boolean =>
+const isUnblocked = (job: AdhocJobObject): boolean =>
   job.status?.after?.state === 'Met' && !isPassedOver(job);
 
-/** Returns the released clean-ups that have recorded this step, however far they are from it. */
+/** Returns the unblocked clean-ups that have recorded this step, however far they are from it. */
 export const laterCleanUps = (step: AdhocJobObject, jobs: Neighbours): readonly AdhocJobObject[] =>
   [...adhocChildren(step, jobs), ...jobs.laterSteps(step.metadata.name)].filter(
-    (job) => isReleased(job) && recordedSteps(job, jobs).includes(step.metadata.name),
+    (job) => isUnblocked(job) && recordedSteps(job, jobs).includes(step.metadata.name),
   );
 
 /** Returns the AdhocJobs that name this job in `spec.after`. */
@@ -58,7 +58,7 @@ export const adhocChildren = (job: AdhocJobObject, jobs: Neighbours): readonly A
     .childrenOf(job.metadata.name)
     .flatMap(({ kind, metadata }) => (kind === 'AdhocJob' ? (jobs.run(metadata.name) ?? []) : []));
 
-/** True if the step has begun another attempt since the clean-up was released. */
+/** True if the step has begun another attempt since the clean-up was unblocked. */
 export function hasNewAttempt(
   cleanUp: AdhocJobObject,
   step: AdhocJobObject,
@@ -72,7 +72,7 @@ export function hasNewAttempt(
   return attempt !== undefined && attempt !== attemptOf(step, jobs);
 }
 
-/** True for a clean-up that has been released, and has to follow another attempt. */
+/** True for a clean-up that has been unblocked, and has to follow another attempt. */
 export function isOutdated(job: AdhocJobObject, jobs: Neighbours): boolean {
   const { state, runsAgain } = job.status?.after ?? {};
   if (state !== 'Met' || !isCleanUp(job)) return false;

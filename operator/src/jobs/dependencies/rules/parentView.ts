@@ -125,8 +125,8 @@ const wasCreatedAfter = (child: JobObject, name: string, jobs: Neighbours): bool
 function viewAdhocJob(parent: AdhocJobObject, until: Until, jobs: Neighbours): ParentView {
   const { metadata, spec, status = {} } = parent;
   if (status.result === undefined) {
-    const isReleased = (spec.after ?? []).length === 0 || status.after?.state === 'Met';
-    return { ...viewJob(parent, until), attempt: isReleased ? OPEN : undefined };
+    const isUnblocked = (spec.after ?? []).length === 0 || status.after?.state === 'Met';
+    return { ...viewJob(parent, until), attempt: isUnblocked ? OPEN : undefined };
   }
   // A skip waits too, or a clean-up further down would run beside these tasks.
   if (!isOver(parent, jobs)) return stopping(metadata.name);

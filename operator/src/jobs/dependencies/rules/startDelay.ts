@@ -42,13 +42,13 @@ export function decideStartDelay(step: AdhocJobObject, jobs: Neighbours): StartD
   const waitedMs = jobs.nowMs - dueSinceMs(step, jobs.nowMs);
   const wakeAtMs =
     jobs.nowMs + Math.min(Math.max(Math.ceil(waitedMs / 8), CHECK_MS.min), CHECK_MS.max);
-  const released = laterCleanUps(step, jobs);
-  const running = released.find((cleanUp) => !isOver(cleanUp, jobs));
+  const unblocked = laterCleanUps(step, jobs);
+  const running = unblocked.find((cleanUp) => !isOver(cleanUp, jobs));
   if (running !== undefined)
     return { message: `waits for the clean-up ${running.metadata.name} to end`, wakeAtMs };
   if (waitedMs >= MAX_RECORD_WAIT_MS) return undefined;
   const unaware =
-    released.find(({ status }) => status?.after?.runsAgain !== true) ??
+    unblocked.find(({ status }) => status?.after?.runsAgain !== true) ??
     (cronOfRun(step) === undefined ? unawareJob(step, jobs) : unawareInRound(step, jobs));
   return (
     unaware && {

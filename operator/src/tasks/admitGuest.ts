@@ -1,8 +1,8 @@
+import { ADMITTED_RECORD } from '../../../common/model/admittedRecord.ts';
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
 import { ADMISSION_GATE, NO_AGENT } from '../../../common/model/guest.ts';
 import { equalJson } from '../../../common/model/hash.ts';
 import { keyOf } from '../../../common/model/keys.ts';
-import { RELEASE_RECORD } from '../../../common/model/releaseRecord.ts';
 import { equal } from '../../../common/model/resources.ts';
 import { type Clock, sleep } from '../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
@@ -17,7 +17,7 @@ import { nominate, versionOf } from './handOver.ts';
 import { type LaunchFailure, refusalOfCreate } from './launchFailure.ts';
 import { pinPatch } from './pin.ts';
 
-interface ReleaseOptions {
+interface AdmitOptions {
   readonly kube: Pick<KubeApi, 'bind' | 'get' | 'patch'>;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -38,7 +38,7 @@ export interface HandOver {
   handOver(placed: Pod): Promise<void>;
 }
 
-type Outcome = 'released' | 'stopped' | LaunchFailure;
+type Outcome = 'admitted' | 'stopped' | LaunchFailure;
 
 /** After so many tries, about 6 s, the room is offered again unless the gate may be gone. */
 const MAX_TRIES = 8;
@@ -55,11 +55,11 @@ const ROOM_LOST: LaunchFailure = {
 /**
  * Nominates the agent of a placed guest, then removes its gate, pins it and records its terms in one patch.
  * A guest without a gate is recorded first, and then nominated or bound.
- * Guarantees: every patch names the Pod's version, so a repeated or late request releases nothing
+ * Guarantees: every patch names the Pod's version, so a repeated or late request admits nothing
  * twice. The call ends only when the outcome is known, so the ledger counts the Pod until then.
  */
-export async function releaseGuest(
-  options: ReleaseOptions,
+export async function admitGuest(
+  options: AdmitOptions,
   placed: Pod,
   places: FairSemaphore,
 ): Promise<Outcome> {
@@ -70,14 +70,14 @@ export async function releaseGuest(
     if (isRetry) observe(await kube.get<Pod>(PODS, keyOf(placed)));
     const pod = cached(placed);
     if (pod === undefined || pod.metadata.uid !== placed.metadata.uid) return CHANGED;
-    if (pod.guest?.isWaiting !== true) return 'released';
+    if (pod.guest?.isWaiting !== true) return 'admitted';
     if (hasAdmissionGate(placed) && !hasAdmissionGate(pod)) return CHANGED;
     if (!isAsPlaced(pod, placed)) return CHANGED;
     if (!isRetry && standIns?.mustYield(placed)) return ROOM_LOST;
     const closure = options.whyClosed?.(placed);
     if (!isRetry && closure) return closure;
     if (isRetry && hasAdmissionGate(pod) && (closure || options.hasLostRoom?.(placed))) {
-      // This write also outdates a release that is still on its way.
+      // This write also outdates an admission that is still on its way.
       await nominate(kube, pod, undefined);
       return closure ?? ROOM_LOST;
     }
@@ -85,7 +85,7 @@ export async function releaseGuest(
     if (hasAdmissionGate(pod)) await record(await nominateAgent(pod));
     else if (agent && standIns?.mustBind(placed)) await bindAgent(await record(pod), agent);
     else await nominateAgent(await record(pod));
-    return 'released';
+    return 'admitted';
   }
   async function bindAgent(pod: Pod, node: string): Promise<void> {
     try {
@@ -103,12 +103,10 @@ export async function releaseGuest(
     return nominated;
   }
   const record = (pod: Pod): Promise<Pod> =>
-    kube
-      .patch<Pod>(PODS, keyOf(pod), 'merge', releasePatch(pod, placed))
-      .catch((error: unknown) => {
-        isInDoubt ||= isKubeError(error, 'unknownOutcome');
-        throw error;
-      });
+    kube.patch<Pod>(PODS, keyOf(pod), 'merge', admitPatch(pod, placed)).catch((error: unknown) => {
+      isInDoubt ||= isKubeError(error, 'unknownOutcome');
+      throw error;
+    });
   for (let tries = 1; !signal.aborted; tries += 1) {
     const leave = await places.acquire(placed.metadata.namespace);
     try {
@@ -127,13 +125,13 @@ export async function releaseGuest(
   return 'stopped';
 }
 
-/** Tries a release in a dry run. Returns the answer of the API server if it is a refusal. */
-export async function releaseRefusal(
+/** Tries an admission in a dry run. Returns the answer of the API server if it is a refusal. */
+export async function refusalToAdmit(
   kube: Pick<KubeApi, 'patch'>,
-  released: Pod,
+  admitted: Pod,
 ): Promise<LaunchFailure | undefined> {
   try {
-    await kube.patch(PODS, keyOf(released), 'merge', releasePatch(released, released), {
+    await kube.patch(PODS, keyOf(admitted), 'merge', admitPatch(admitted, admitted), {
       dryRun: true,
     });
     return undefined;
@@ -155,10 +153,10 @@ export const isAsPlaced = (pod: Pod | undefined, placed: Pod): boolean =>
   equal(podRequests(pod), podRequests(placed));
 
 /** Keys of the record that `placed` lacks are removed, because the Pod's author may have set them. */
-export function releasePatch(current: Pod, placed: Pod): object {
+export function admitPatch(current: Pod, placed: Pod): object {
   const { metadata } = placed;
-  const recorded = (part: keyof typeof RELEASE_RECORD) =>
-    Object.fromEntries(RELEASE_RECORD[part].map((key) => [key, metadata[part]?.[key] ?? null]));
+  const recorded = (part: keyof typeof ADMITTED_RECORD) =>
+    Object.fromEntries(ADMITTED_RECORD[part].map((key) => [key, metadata[part]?.[key] ?? null]));
   const { schedulingGates = [] } = current.spec;
   return {
     metadata: {

@@ -8,7 +8,7 @@ import { makeVolume } from '../../support/pretendScheduler.ts';
 import { keyOf } from '../jobs.ts';
 import { placeOf } from '../podFacts.ts';
 import { BatchJob, Buildbot, DaemonSet, Deployment } from './controllers.ts';
-import { GATE, isReleased } from './guestFacts.ts';
+import { GATE, wasAdmitted } from './guestFacts.ts';
 import { GuestWorld } from './guestWorld.ts';
 
 const podWrites = ({ network }: GuestWorld): number =>
@@ -106,10 +106,10 @@ describe('the two writes', () => {
 });
 
 describe('between release and binding', () => {
-  async function releaseOne(world: GuestWorld, podSpec: object = {}) {
+  async function admitOne(world: GuestWorld, podSpec: object = {}) {
     world.scheduler.isPaused = true;
     const builds = world.run(Buildbot, 'web/build', 1, { podSpec });
-    await world.until(() => builds.pods.some(isReleased));
+    await world.until(() => builds.pods.some(wasAdmitted));
     world.scheduler.isPaused = false;
     return { builds, node: builds.pods.map(placeOf).join() };
   }
@@ -124,7 +124,7 @@ describe('between release and binding', () => {
     'if the nominated node $name, the same Pod runs elsewhere and is charged there',
     async ({ disturb }) => {
       const world = await GuestWorld.start({ nodes: [1, 1] });
-      const { builds, node } = await releaseOne(world);
+      const { builds, node } = await admitOne(world);
       disturb(world, node);
       await world.until(() => builds.running.length === 1);
       expect(builds.running[0]?.spec.nodeName).not.toBe(node);
@@ -136,7 +136,7 @@ describe('between release and binding', () => {
 
   test('a Pod whose only node is lost keeps its quota, loses its nomination, and runs on a new node', async () => {
     const world = await GuestWorld.start({ nodes: [1], limits: { web: 1 } });
-    const { builds, node } = await releaseOne(world, { preemptionPolicy: 'Never' });
+    const { builds, node } = await admitOne(world, { preemptionPolicy: 'Never' });
     world.apply({ kind: 'delete', of: 'node', name: node });
     const shop = world.run(Deployment, 'web/shop', 1);
     await world.until(() => builds.pods[0]?.status?.nominatedNodeName === undefined);
@@ -150,7 +150,7 @@ describe('between release and binding', () => {
     const world = await GuestWorld.start({ nodes: [1] });
     world.scheduler.isPaused = true;
     const sum = world.run(BatchJob, 'batch/sum', 1);
-    await world.until(() => sum.pods.some(isReleased));
+    await world.until(() => sum.pods.some(wasAdmitted));
     world.service('api', 'web', 1, { tier: 'production' });
     await world.pass(400);
     expect(sum.created).toBe(1);
@@ -190,7 +190,7 @@ describe('between release and binding', () => {
     const world = await GuestWorld.start({ nodes: [2], metrics });
     const low = await world.deploy('batch/low', 1);
     const pod = `batch/${low.pods[0]?.metadata.name}`;
-    const { builds, node } = await releaseOne(world, { priority: 1000 });
+    const { builds, node } = await admitOne(world, { priority: 1000 });
     world.run(DaemonSet, 'plain/logs', 1, { podSpec: { nodeName: node, priority: 2000 } });
     await world.until(() => builds.running.length === 1);
     await world.pass(5);

@@ -1,5 +1,5 @@
-// Decides how long a Pod waits before it is released without a node, in which order such Pods are
-// released, and how many for each role.
+// Decides how long a Pod waits before it is admitted without a node, in which order such Pods are
+// admitted, and how many for each role.
 
 import { entryOf } from '../../../../common/model/memo.ts';
 import { RoleOrder } from '../../placement/roleOrder.ts';
@@ -19,7 +19,7 @@ export const PATIENCE_MS = {
 export const PATIENCE_WITH_PLACEHOLDERS_MS = { ...PATIENCE_MS, noNode: 300_000 };
 /** Unplaced Pods get a new node before all gated ones, so a role may have only so many. */
 const MAX_UNPLACED = 10;
-export const RELEASES_PER_ROUND = 50;
+export const ADMITTED_PER_ROUND = 50;
 
 /** Equal for the Pods that wait for the same nodes. Each service has a key of its own. */
 function needKeyOf(pod: GuestPod): string {
@@ -34,27 +34,29 @@ interface Facts {
   readonly unplaced: readonly GuestPod[];
   readonly grounds: Grounds;
   readonly order: () => RoleOrder;
-  /** Returns the Pod as it is after its release, if its limits allow that beside the earlier ones. */
+  /**
+   * Returns the Pod as it is after its admission, if its limits allow that beside the earlier ones.
+   */
   readonly withinLimits: (candidate: Candidate) => GuestPod | undefined;
   readonly canGrow: boolean;
   readonly nowMs: number;
 }
 
-export interface Release {
+export interface GuestToAdmit {
   readonly pod: GuestPod;
-  readonly released: GuestPod;
+  readonly admitted: GuestPod;
   readonly ground: Ground;
 }
 
 /**
- * Yields the releases of one round, for the role with the lowest share first.
- * Assumes: the caller promises the quota of each release before it takes the next.
+ * Yields the admissions of one round, for the role with the lowest share first.
+ * Assumes: the caller promises the quota of each admission before it takes the next.
  */
-export function* decideReleases(facts: Facts): Generator<Release> {
+export function* decideGuestsToAdmit(facts: Facts): Generator<GuestToAdmit> {
   const { unplaced, grounds, order, nowMs } = facts;
   const patienceMs = facts.canGrow ? PATIENCE_WITH_PLACEHOLDERS_MS : PATIENCE_MS;
   const refusedSets = new Set(unplaced.map((pod) => needsOf(pod).group.jobKey));
-  // The room that an earlier release will take is known once kube-scheduler has tried that Pod.
+  // The room that an earlier admission will take is known once kube-scheduler has tried that Pod.
   const isRoomKnown = unplaced.every(isUnschedulable);
   const needsByRole = new Map<string, string[]>();
   const needsBeside = ({ guest }: GuestPod) => entryOf(needsByRole, guest.role, () => []);
@@ -71,12 +73,12 @@ export function* decideReleases(facts: Facts): Generator<Release> {
   const byShare = (left: readonly Candidate[], right: readonly Candidate[]): number =>
     order().compare(headOf(left).task.group.role, headOf(right).task.group.role);
   const lines = facts.lines.filter((line) => dueGround(headOf(line))).sort(byShare);
-  for (let count = 0; lines.length > 0 && count < RELEASES_PER_ROUND; ) {
+  for (let count = 0; lines.length > 0 && count < ADMITTED_PER_ROUND; ) {
     const [head, ...rest] = lines.shift() as [Candidate, ...Candidate[]];
     const ground = dueGround(head);
-    const released = ground && facts.withinLimits(head);
-    if (!ground || !released) continue;
-    yield { pod: head.pod, released, ground };
+    const admitted = ground && facts.withinLimits(head);
+    if (!ground || !admitted) continue;
+    yield { pod: head.pod, admitted, ground };
     count += 1;
     needsBeside(head.pod).push(needKeyOf(head.pod));
     if (ground.site) grounds.assume(head, ground.site);
