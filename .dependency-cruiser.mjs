@@ -20,7 +20,7 @@ const MODULES = [
   'operator/src/offers',
   'operator/src/scheduler',
   'operator/src/workloads',
-  'operator/src/notices',
+  'operator/src/notifications',
   'operator/src/jobs',
   'operator/src/guests',
   'operator/src/mesos',

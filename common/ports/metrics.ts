@@ -31,9 +31,9 @@ export interface Metrics {
   kubeSchedulerPreemption(): void;
   preemption(phase: 'Intended' | 'Completed' | 'Abandoned'): void;
   move(phase: 'Intended' | 'Completed' | 'Abandoned'): void;
-  /** A notice left the queue of one receiver. It is cancelled if the receiver was removed. */
-  notice(event: string, outcome: 'delivered' | 'dropped' | 'cancelled'): void;
-  noticeAttempt(format: string, outcome: 'ok' | 'error'): void;
+  /** A notification left the queue of one receiver. It is cancelled if the receiver was removed. */
+  notification(event: string, outcome: 'delivered' | 'dropped' | 'cancelled'): void;
+  notificationAttempt(format: string, outcome: 'ok' | 'error'): void;
   reconcile(controller: string, outcome: 'ok' | 'error', durationMs: number): void;
   kubeRequest(verb: string, resource: string, code: string, durationMs: number): void;
   watchRestart(kind: string, why: string): void;

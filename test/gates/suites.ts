@@ -16,7 +16,7 @@ const within = (folder: string, names: string): RegExp =>
 /** For each feature, the cheapest file that runs it in the whole operator. */
 const ONE_FOR_EACH_FEATURE = `
   budgets claims competingHolds deadNode deviceClaims drains executorOffers frameworkWhy journal
-  keptPods limitUnderReclaim notices pendingCause perAgentRuns placement podTemplates processes
+  keptPods limitUnderReclaim notifications pendingCause perAgentRuns placement podTemplates processes
   reservedAboveLimit runsOnDemand shareViews spread stages taskLife updateVerdicts
   guests/counting guests/preemption guests/runTimes guests/standIns guests/wholeGangs
   pastUse/pastUse pools/jobs pools/placeholders training/parts`;

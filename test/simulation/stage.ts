@@ -48,7 +48,7 @@ export interface StoryOptions extends HistoryOptions {
   };
 }
 
-export const NOTICE_URL = 'https://notices.test/log';
+export const NOTIFICATION_URL = 'https://notices.test/log';
 const RESTART_MS = 1000;
 const MEASURE_MS = 500;
 /** What a leader has decided on an old view may take effect this much later. */
@@ -57,7 +57,7 @@ const CONFIG: ConfigChanges = {
   ...leaseOf(7500),
   expectsReports: false,
   batchMs: 200,
-  noticeWebhooks: [NOTICE_URL],
+  noticeWebhooks: [NOTIFICATION_URL],
 };
 
 /**
@@ -80,7 +80,7 @@ export class Stage {
   failedWrites = 0;
   /** Decides how a write of the operator, such as `create pods web-0`, fails. By default none does. */
   faultOf: (what: string) => WriteFault | undefined = () => undefined;
-  /** Receives the requests to `NOTICE_URL` and the paths below it. */
+  /** Receives the requests to `NOTIFICATION_URL` and the paths below it. */
   onPost: Webhook['post'] = () => Promise.resolve({ status: 200, body: '' });
   readonly #options: StoryOptions;
   readonly #config: ConfigChanges;

@@ -15,7 +15,7 @@ const DECIDING_ROOMS = [
   'offers',
   'scheduler',
   'workloads',
-  'notices',
+  'notifications',
   'jobs',
   'guests',
   'platform',

@@ -94,7 +94,7 @@ function otherObstacleOf(pod: Pod): string {
 }
 
 /** Matches the events that a gated Pod may get besides its reason for waiting. */
-const NOTICES = /^(JobDeadline|GangHoldExpired|GangIncomplete|Preemption)/;
+const WARNINGS = /^(JobDeadline|GangHoldExpired|GangIncomplete|Preemption)/;
 
 const timeOf = ({ series, eventTime = '' }: PodEvent): string =>
   series?.lastObservedTime ?? eventTime;
@@ -104,7 +104,7 @@ function queuedLines(facts: PodFacts): readonly string[] {
   if (pods.length === 0) return [];
   const [latest] = events
     .filter(({ reportingComponent }) => reportingComponent?.startsWith('mezzo'))
-    .filter(({ reason = '' }) => !NOTICES.test(reason))
+    .filter(({ reason = '' }) => !WARNINGS.test(reason))
     .toSorted((left, right) => (timeOf(left) < timeOf(right) ? 1 : -1));
   if (latest !== undefined || sets.length === 0)
     return [`${podsWait(pods.length)}: ${latest?.message ?? withoutReason(facts)}`];

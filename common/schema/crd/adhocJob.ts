@@ -32,7 +32,7 @@ import {
 } from './jobFields.ts';
 import { type CelRule, immutable, kube } from './kubeMeta.ts';
 import { Movable, RecentMoves } from './moves.ts';
-import { Notify, Outbox, Receivers } from './notices.ts';
+import { Notify, Outbox, Receivers } from './notifications.ts';
 import { JobPools } from './pool.ts';
 import { Retrying } from './retrying.ts';
 import { InstanceCounts } from './serviceJob.ts';

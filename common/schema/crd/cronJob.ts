@@ -14,7 +14,7 @@ import {
 } from './dependencies.ts';
 import { celString, count, jobName, labels, patterned, seconds, text, time } from './fields.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
-import { Notify, Outbox, Receivers } from './notices.ts';
+import { Notify, Outbox, Receivers } from './notifications.ts';
 import { Sizing } from './sizing.ts';
 
 const scheduleRules: readonly CelRule[] = [

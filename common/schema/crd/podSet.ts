@@ -13,7 +13,7 @@ import {
 import { count, text, time } from './fields.ts';
 import { kube } from './kubeMeta.ts';
 import { RecentMoves } from './moves.ts';
-import { Outbox } from './notices.ts';
+import { Outbox } from './notifications.ts';
 
 export const MAX_ALLOWANCES = 2000;
 

@@ -13,7 +13,7 @@ import {
   text,
 } from './fields.ts';
 import { kube } from './kubeMeta.ts';
-import { Notify, Receivers } from './notices.ts';
+import { Notify, Receivers } from './notifications.ts';
 import { byPool } from './pool.ts';
 
 /**

@@ -24,7 +24,7 @@ import {
 } from './jobFields.ts';
 import { kube } from './kubeMeta.ts';
 import { Movable, RecentMoves } from './moves.ts';
-import { Notify, Outbox, Receivers } from './notices.ts';
+import { Notify, Outbox, Receivers } from './notifications.ts';
 import { JobPools } from './pool.ts';
 import { FormerProcesses } from './processes.ts';
 import { Update } from './serviceJobUpdate.ts';

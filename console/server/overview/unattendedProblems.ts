@@ -2,7 +2,7 @@ import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import type { Link, Problem } from '../../wire.ts';
 import { jobName } from '../../words/jobKey.ts';
 
-// Failures of things that work in the background: runs of CronJobs, and notices.
+// Failures of things that work in the background: runs of CronJobs, and notifications.
 
 type Job = FeedRows['jobs'];
 

@@ -69,7 +69,7 @@ const TITLES: { readonly [page: string]: string } = {
 const titleOf = ({ page, params }: Route): string =>
   params['name'] ?? params['pod'] ?? params['agent'] ?? params['role'] ?? TITLES[page] ?? page;
 
-/** Notice that explains why rows are not being updated. The page keeps showing its last data. */
+/** Banner that explains why rows are not being updated. The page keeps showing its last data. */
 function Away() {
   const { isLive, text } = useLive();
   return isLive ? null : (

@@ -1,7 +1,7 @@
 import type { FeedTable } from '../../../common/schema/http/feed.ts';
 import { missingRights } from '../data/live.ts';
 
-/** Notice that some rows of a table are hidden, naming the missing permission. */
+/** Banner that some rows of a table are hidden, naming the missing permission. */
 export function Partly({ table }: { readonly table: FeedTable }) {
   const right = missingRights.value[table];
   return right === undefined ? null : (

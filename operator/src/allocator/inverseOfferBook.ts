@@ -75,7 +75,7 @@ export interface InverseRefresh {
   /** Frameworks that support inverse offers and have tasks or offers on the agent. */
   readonly holders: readonly { readonly framework: FrameworkId; readonly agent: AgentId }[];
   /** Requests to single frameworks. Each replaces an earlier one for its framework and agent. */
-  readonly notices?: readonly InverseRequest[];
+  readonly evictionWarnings?: readonly InverseRequest[];
 }
 
 /**
@@ -89,7 +89,7 @@ export interface InverseRefresh {
  */
 export function refreshInverseOffers(
   book: InverseOfferBook,
-  { nowMs, timeoutMs, unavailable, holders, notices = [] }: InverseRefresh,
+  { nowMs, timeoutMs, unavailable, holders, evictionWarnings = [] }: InverseRefresh,
 ): InverseStep {
   const wanted = new Map<string, InverseRequest>(
     holders.flatMap((holder) => {
@@ -104,7 +104,8 @@ export function refreshInverseOffers(
           ];
     }),
   );
-  for (const notice of notices) wanted.set(keyOf(notice.framework, notice.agent), notice);
+  for (const warning of evictionWarnings)
+    wanted.set(keyOf(warning.framework, warning.agent), warning);
   const offers = new Map<OfferId, InverseOffer>();
   const rescinded: InverseOffer[] = [];
   const asked = new Set<string>();

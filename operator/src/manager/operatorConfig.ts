@@ -71,7 +71,7 @@ export interface OperatorConfig {
   readonly volumes: Pick<VolumeConfig, 'root' | 'image'>;
   /** URLs of the webhooks that are allowed to gate updates, including their subpaths. */
   readonly updateWebhooks: readonly string[];
-  /** URLs that may receive notices, including their subpaths. */
+  /** URLs that may receive notifications, including their subpaths. */
   readonly noticeWebhooks: readonly string[];
   /** Resources that do not count towards a dominant share. */
   readonly fairnessExclude: readonly string[];

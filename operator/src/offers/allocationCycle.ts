@@ -57,7 +57,11 @@ export class AllocationCycle {
     yield* this.#place();
     yield* this.#offer();
     const unavailable = this.#unavailable;
-    inverse.refresh(unavailable, () => this.#holdersOn(unavailable.keys()), options.notices?.());
+    inverse.refresh(
+      unavailable,
+      () => this.#holdersOn(unavailable.keys()),
+      options.evictionWarnings?.(),
+    );
     options.metrics.oldestOffer(Math.max(0, startedMs - outstanding.oldestAtMs()));
   }
 

@@ -24,7 +24,7 @@ export class InverseOffers {
   readonly #options: InverseOffersOptions;
   /** Created at first use: the epoch is not known earlier. */
   #book: InverseOfferBook | undefined;
-  #notices: readonly InverseRequest[] = [];
+  #evictionWarnings: readonly InverseRequest[] = [];
 
   constructor(options: InverseOffersOptions) {
     this.#options = options;
@@ -37,22 +37,22 @@ export class InverseOffers {
   refresh(
     unavailable: InverseRefresh['unavailable'],
     holders: () => InverseRefresh['holders'],
-    notices: readonly InverseRequest[] = [],
+    evictionWarnings: readonly InverseRequest[] = [],
   ): void {
     const { clock, connected, timeoutMs, epoch } = this.#options;
     const isIdle =
       this.#book === undefined || this.#book.offers.size + this.#book.answers.size === 0;
     const isAsked = ({ framework }: Pick<InverseRequest, 'framework'>): boolean =>
       connected.callbacks(framework)?.onInverseOffers !== undefined;
-    this.#notices = notices.filter(isAsked);
-    if (unavailable.size + notices.length === 0 && isIdle) return;
+    this.#evictionWarnings = evictionWarnings.filter(isAsked);
+    if (unavailable.size + evictionWarnings.length === 0 && isIdle) return;
     const step = refreshInverseOffers(this.#book ?? emptyInverseOfferBook(epoch()), {
       nowMs: clock.monotonicMs(),
       timeoutMs,
       unavailable,
       // A framework that does not take inverse offers gets none.
       holders: holders().filter(isAsked),
-      notices: this.#notices,
+      evictionWarnings: this.#evictionWarnings,
     });
     this.#book = step.book;
     for (const offer of step.rescinded)
@@ -76,10 +76,12 @@ export class InverseOffers {
     if (this.#book === undefined) return [];
     const { clock } = this.#options;
     const offsetMs = clock.nowMs() - clock.monotonicMs();
-    const isAboutNotice = ({ framework, agent }: InverseAnswerRow): boolean =>
-      this.#notices.some((notice) => notice.framework === framework && notice.agent === agent);
+    const isAboutWarning = ({ framework, agent }: InverseAnswerRow): boolean =>
+      this.#evictionWarnings.some(
+        (warning) => warning.framework === framework && warning.agent === agent,
+      );
     return inverseAnswers(this.#book)
-      .filter((row) => !isAboutNotice(row))
+      .filter((row) => !isAboutWarning(row))
       .map((row) => ({ ...row, atMs: row.atMs + offsetMs }));
   }
 

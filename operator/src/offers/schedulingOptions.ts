@@ -40,7 +40,7 @@ export interface SchedulingOptions {
   /** Agents that a maintenance window makes unavailable, now or later. */
   readonly unavailable: () => ReadonlyMap<string, Unavailability>;
   /** The agents on which tasks of frameworks are about to be reclaimed. Defaults to none. */
-  readonly notices?: () => readonly InverseRequest[];
+  readonly evictionWarnings?: () => readonly InverseRequest[];
   readonly demand?: DemandListener;
   /** Returns `AllocatorFramework.protectedRoles`. Defaults to none. */
   readonly protectedRoles?: (member: AllocatorFramework) => readonly RolePath[];

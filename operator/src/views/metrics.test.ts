@@ -149,8 +149,8 @@ function countEverything(): void {
   metrics.gatedPodDeleted('Job');
   metrics.gateProbe('gated');
   metrics.certificateExpiry('webhook', 1_000);
-  metrics.notice('RunFailed', 'delivered');
-  metrics.noticeAttempt('Slack', 'ok');
+  metrics.notification('RunFailed', 'delivered');
+  metrics.notificationAttempt('Slack', 'ok');
   metrics.taskRunning('production', 9_000);
   metrics.preemption('Intended');
   metrics.move('Intended');

@@ -82,13 +82,15 @@ function makersIn(registry: Registry) {
   };
 }
 
-function noticeMetrics(registry: Registry): Pick<Metrics, 'notice' | 'noticeAttempt'> {
+function notificationMetrics(
+  registry: Registry,
+): Pick<Metrics, 'notification' | 'notificationAttempt'> {
   const { counter } = makersIn(registry);
-  const notices = counter('mezzo_notices_total');
+  const notifications = counter('mezzo_notices_total');
   const attempts = counter('mezzo_notice_attempts_total');
   return {
-    notice: (event, outcome) => notices.inc({ event, outcome }),
-    noticeAttempt: (format, outcome) => attempts.inc({ format, outcome }),
+    notification: (event, outcome) => notifications.inc({ event, outcome }),
+    notificationAttempt: (format, outcome) => attempts.inc({ format, outcome }),
   };
 }
 
@@ -162,7 +164,7 @@ export function createMetrics(figures = processFigures): PromMetrics {
     contentType: registry.contentType,
     ...guestMetrics(registry),
     ...gateMetrics(registry),
-    ...noticeMetrics(registry),
+    ...notificationMetrics(registry),
     allocationCycle(durationMs, count) {
       cycle.observe(durationMs / 1000);
       planned.inc(count);

@@ -15,7 +15,7 @@ import {
 import { type Commit, tolerant } from '../../support/fakeApiServer.ts';
 import { NAMESPACE } from '../jobs.ts';
 import type { RunResult } from '../runResult.ts';
-import { NOTICE_URL, Stage, type StoryOptions } from '../stage.ts';
+import { NOTIFICATION_URL, Stage, type StoryOptions } from '../stage.ts';
 import { StoryAuthor } from '../storyAuthor.ts';
 import type { Finding } from '../untidy/finding.ts';
 import { CLEAN_UP, drawStory, INNER_STEPS, type Move, ROOT, type Story } from './drawStory.ts';
@@ -108,7 +108,7 @@ class Owner extends StoryAuthor {
         role: '*',
         tier: 'production',
         template: { image: 'app:1', killGraceSeconds: 3, resources: { cpus: '100m', mem: '64Mi' } },
-        notify: [{ name: 'owner', url: NOTICE_URL, events: ['RunFailed'] }],
+        notify: [{ name: 'owner', url: NOTIFICATION_URL, events: ['RunFailed'] }],
         ...(shortLived.includes(step) && { ttlSecondsAfterFinished: 0 }),
       };
       if (step !== CLEAN_UP && trigger === 'schedule') this.#book.overlapping.add(step);

@@ -13,7 +13,7 @@ import { stickPod } from '../training/stickPod.ts';
 import { GangController } from '../training/story/gangController.ts';
 import { type Change, cordon, KINDS } from '../untidy/changes.ts';
 import { compact, describeChange } from '../untidy/narrate.ts';
-import { withReceiver } from '../untidy/noticeLog.ts';
+import { withReceiver } from '../untidy/notificationLog.ts';
 import { ask } from './ask.ts';
 import { breakNextTemplate } from './breakNextTemplate.ts';
 import { FAULT_EVENTS, UNREADABLE } from './faultEvents.ts';

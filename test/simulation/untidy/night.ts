@@ -1,7 +1,7 @@
 import type { WebhookAnswer } from '../../../common/ports/webhook.ts';
 import { SECRETS } from '../../../common/schema/kubeKinds.ts';
 import { NAMESPACE } from '../jobs.ts';
-import { NOTICE_URL, type Stage } from '../stage.ts';
+import { NOTIFICATION_URL, type Stage } from '../stage.ts';
 import { buildPodTemplate, type Change } from './changes.ts';
 import type { Finding } from './finding.ts';
 import { type Arrival, type WebhookServer, WRONG_TOKEN } from './webhookServer.ts';
@@ -34,7 +34,7 @@ const NIGHT_MS = 200_000;
 /** An alert is repeated every minute, and may wait for the requests with other logins. */
 const REPEAT_MS = 75_000;
 
-const urlOf = (format: string): string => `${NOTICE_URL}/${format}`;
+const urlOf = (format: string): string => `${NOTIFICATION_URL}/${format}`;
 
 function cronJobOf({ name, spec, role = 'night', hangs, format, token }: NightJob): Change {
   const address = token === undefined ? { url: urlOf(format) } : { secretName: name };
@@ -50,7 +50,7 @@ function cronJobOf({ name, spec, role = 'night', hangs, format, token }: NightJo
   return { kind: 'create', of: 'cron', name, spec: { ...spec, notify, jobTemplate } };
 }
 
-/** Plays the night on a node of its own, and judges the notices of each CronJob. */
+/** Plays the night on a node of its own, and judges the notifications of each CronJob. */
 export async function playNight(
   { jobs, refusals, killAfterMs }: Night,
   stage: Stage,

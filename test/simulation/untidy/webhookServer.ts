@@ -1,7 +1,7 @@
 import type { WebhookAnswer } from '../../../common/ports/webhook.ts';
 import type { Stage } from '../stage.ts';
 
-/** A notice that the server has accepted, in any format. */
+/** A notification that the server has accepted, in any format. */
 export interface Arrival {
   readonly id: string;
   readonly name: string;

@@ -27,8 +27,8 @@ import * as stalledUpdate from '../../../operator/src/jobs/service/stalledUpdate
 import * as stepGate from '../../../operator/src/jobs/service/stepGate.ts';
 import * as flapping from '../../../operator/src/jobs/shared/rules/flapping.ts';
 import * as roleUseMeter from '../../../operator/src/journal/roleUseMeter.ts';
-import * as poster from '../../../operator/src/notices/poster.ts';
-import * as receiverQueue from '../../../operator/src/notices/receiverQueue.ts';
+import * as poster from '../../../operator/src/notifications/poster.ts';
+import * as receiverQueue from '../../../operator/src/notifications/receiverQueue.ts';
 import * as victimOrder from '../../../operator/src/placement/preemption/victimOrder.ts';
 import * as refusals from '../../../operator/src/placement/refusals.ts';
 import * as decideSuspects from '../../../operator/src/platform/agent/decideSuspects.ts';

@@ -15,7 +15,7 @@ import {
   type CronJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
-import { owesNotices } from '../../notices/owesNotices.ts';
+import { owesNotifications } from '../../notifications/owesNotifications.ts';
 import { type Controller, ownKey, type Source, watch } from '../../runtime/controller.ts';
 import { missingRight } from '../../runtime/missingRight.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
@@ -226,7 +226,7 @@ async function runCron(
     recorder.event(cron, 'Normal', 'RunStarted', startedNote(id, 'a manual request'));
   const jobs = gatherNeighbours(options.world, { namespace: cron.metadata.namespace, nowMs });
   const isNeeded = (run: AdhocJobObject): boolean =>
-    isStillNeeded(run, jobs) || owesNotices(options.world, run, nowMs);
+    isStillNeeded(run, jobs) || owesNotifications(options.world, run, nowMs);
   const expiresInMs = (await trimHistory(kube, facts, runs, isNeeded)) - nowMs;
   const untilMs = nextDecisionMs(facts, decision) - nowMs;
   const stallsInMs = (stallsAtMs('CronJob', status.conditions) ?? Infinity) - nowMs;

@@ -24,7 +24,7 @@ export interface StatusPlan {
 }
 
 const EXPIRING = 'Expiring';
-const MAX_NOTICE_MS = 24 * 3_600_000;
+const MAX_WARNING_MS = 24 * 3_600_000;
 /** The ConfigMap and the RoleBinding are not watched, so they are checked at this interval. */
 const RESYNC_MS = 60_000;
 const RETRY_MS = 5_000;
@@ -32,7 +32,7 @@ const RETRY_MS = 5_000;
 /** The expiry is announced for the last quarter of the lifetime, but at most for a day. */
 function announceAtMs(stage: StageObject): number {
   const lifetimeMs = expiryMs(stage) - parseTime(stage.metadata.creationTimestamp ?? '');
-  return expiryMs(stage) - Math.min(MAX_NOTICE_MS, Math.max(0, lifetimeMs / 4));
+  return expiryMs(stage) - Math.min(MAX_WARNING_MS, Math.max(0, lifetimeMs / 4));
 }
 
 function expiringCondition({ stage, dependants, nowMs }: StageFacts): ConditionValue | undefined {

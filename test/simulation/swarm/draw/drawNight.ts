@@ -5,7 +5,7 @@ import { Author } from './author.ts';
 const EVERY_MINUTE = { schedule: '* * * * *' };
 const after = (job: string) => ({ after: [{ job }] });
 
-/** Each case returns CronJobs, with the one notice that is due for each, if any. */
+/** Each case returns CronJobs, with the one notification that is due for each, if any. */
 const CASES: readonly ((name: string) => readonly Omit<NightJob, 'format' | 'token'>[])[] = [
   (name) => [{ name, spec: EVERY_MINUTE, hangs: true, due: 'RunSkipped' }],
   (name) => [{ name, spec: after('misspelt'), due: 'LongWait' }],

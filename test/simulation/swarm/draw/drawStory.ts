@@ -134,7 +134,7 @@ function settings(author: Author): Omit<Story, 'actions'> {
     ...(author.has('namedTiers', 0.4) && { namesTier: true }),
     ...(author.has('moves') && { moves: true }),
     ...(author.has('parts', 0.5) && { hasLevels: true }),
-    // The notices of guests are stored in PodSets, which come and go with their Pods.
+    // The notifications of guests are stored in PodSets, which come and go with their Pods.
     ...(author.has('receivers') && !author.has('guests') && { hasReceivers: true }),
     ...(author.has('lag') && { lagMs: author.pick([20, 200, 800]) }),
     ...(author.has('apiFaults') && { failureRate: author.pick([0.02, 0.05, 0.15]) }),

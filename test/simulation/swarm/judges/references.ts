@@ -1,7 +1,7 @@
 import { judgePools } from '../../pools/judgeStory.ts';
 import { judgeSharing } from '../../sharing/judgeStory.ts';
 import { judgeUntidy } from '../../untidy/judgeStory.ts';
-import { NoticeLog } from '../../untidy/noticeLog.ts';
+import { NotificationLog } from '../../untidy/notificationLog.ts';
 import type { JudgeOf } from '../run.ts';
 
 const REFERENCES = { untidy: judgeUntidy, sharing: judgeSharing, pools: judgePools };
@@ -11,7 +11,7 @@ export const REFERENCE_JUDGES: readonly JudgeOf[] = [
   (run) => run.story.reference && REFERENCES[run.story.reference](run),
   ({ story, stage, webhooks, findings }) => {
     if (!story.hasReceivers) return undefined;
-    const log = new NoticeLog(stage, webhooks);
+    const log = new NotificationLog(stage, webhooks);
     return { onEnd: async () => void findings.push(...(await log.close())) };
   },
 ];

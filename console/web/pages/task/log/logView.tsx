@@ -90,7 +90,7 @@ function download(lines: readonly LogLine[], name: string): void {
   URL.revokeObjectURL(link.href);
 }
 
-/** Returns notices for logs that were refused, were interrupted, or exceed the browser's buffer. */
+/** Returns banners for logs that were refused, were interrupted, or exceed the browser's buffer. */
 function notesOf({ pods, buffer, isCut }: Logs): readonly string[] {
   const refused = [...pods.values()].filter(({ state }) => state === 'refused');
   return [

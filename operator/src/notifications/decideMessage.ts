@@ -1,5 +1,5 @@
 import { FORMATS } from './rules/formats.ts';
-import type { Address, Notice } from './types.ts';
+import type { Address, Notification } from './types.ts';
 
 /** A receiver in the queue of its address. */
 export interface Candidate {
@@ -9,19 +9,19 @@ export interface Candidate {
   readonly format: keyof typeof FORMATS;
   /** Number of its requests that were refused for their content since the last success. */
   readonly refusals: number;
-  readonly unsent: (count: number) => readonly Notice[];
-  readonly repeats: (count: number) => readonly Notice[];
+  readonly unsent: (count: number) => readonly Notification[];
+  readonly repeats: (count: number) => readonly Notification[];
 }
 
-/** The notices of one receiver in a message. */
+/** The notifications of one receiver in a message. */
 export interface Part {
-  readonly unsent: Notice[];
-  readonly repeats: Notice[];
+  readonly unsent: Notification[];
+  readonly repeats: Notification[];
 }
 
 /**
  * After a refusal a receiver shares messages only within its namespace, and after a second one not
- * at all. A notice that the server refuses therefore cannot block those of other receivers.
+ * at all. A notification that the server refuses therefore cannot block those of other receivers.
  */
 const scopeOf = ({ refusals, namespace, key }: Candidate): string =>
   ['*', namespace][refusals] ?? key;
@@ -33,21 +33,22 @@ const mayShare = (left: Candidate, right: Candidate): boolean =>
 
 /**
  * Fills the message of `first` from all candidates that may share it, in their order.
- * Guarantees: new notices precede repeats, and a notice for several receivers appears once.
+ * Guarantees: new notifications precede repeats, and a notification for several receivers appears
+ * once.
  */
 export function decideMessage<T extends Candidate>(first: T, candidates: readonly T[]) {
   const { batchSize } = FORMATS[first.format];
   const sharing = candidates.filter((candidate) => mayShare(first, candidate));
-  const notices = new Map<string, Notice>();
+  const notifications = new Map<string, Notification>();
   const parts = new Map<T, Part>();
   for (const sort of ['unsent', 'repeats'] as const)
     for (const candidate of sharing)
-      for (const notice of candidate[sort](batchSize)) {
-        if (!notices.has(notice.id) && notices.size === batchSize) continue;
+      for (const notification of candidate[sort](batchSize)) {
+        if (!notifications.has(notification.id) && notifications.size === batchSize) continue;
         const part = parts.get(candidate) ?? { unsent: [], repeats: [] };
-        part[sort].push(notice);
+        part[sort].push(notification);
         parts.set(candidate, part);
-        notices.set(notice.id, notices.get(notice.id) ?? notice);
+        notifications.set(notification.id, notifications.get(notification.id) ?? notification);
       }
-  return { notices: [...notices.values()], parts };
+  return { notifications: [...notifications.values()], parts };
 }

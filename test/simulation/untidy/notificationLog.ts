@@ -2,7 +2,7 @@ import { ANNOTATION } from '../../../common/model/labels.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { jobNameOf } from '../guests/guestJobs.ts';
-import { NOTICE_URL, type Stage } from '../stage.ts';
+import { NOTIFICATION_URL, type Stage } from '../stage.ts';
 import type { Change } from './changes.ts';
 import { readCluster, sum } from './cluster.ts';
 import type { Finding } from './finding.ts';
@@ -10,7 +10,9 @@ import type { WebhookServer } from './webhookServer.ts';
 
 // Source: docs/guide/notices.md and docs/guide/notices.md.
 
-/** A workload sends at most one notice in 30 s, and a refused request is repeated after 5 s. */
+/**
+ * A workload sends at most one notification in 30 s, and a refused request is repeated after 5 s.
+ */
 const DELIVERY_MS = 45_000;
 const CHECK_EVERY_MS = 1000;
 
@@ -18,15 +20,15 @@ const CHECK_EVERY_MS = 1000;
 export function withReceiver(change: Change): Change {
   if (change.kind !== 'create' || change.of !== 'role') return change;
   if ((change.spec as { path: string }).path.includes('/')) return change;
-  const notify = [{ name: 'log', url: NOTICE_URL, events: ['Preempted'] }];
+  const notify = [{ name: 'log', url: NOTIFICATION_URL, events: ['Preempted'] }];
   return { ...change, spec: { ...change.spec, notify } };
 }
 
 /**
- * Compares the notices for the receiver of all Roles with the Pods that were preempted. The
+ * Compares the notifications for the receiver of all Roles with the Pods that were preempted. The
  * receiver refuses the first request, which the operator must repeat.
  */
-export class NoticeLog {
+export class NotificationLog {
   readonly #stage: Stage;
   /** The job of each Pod that was preempted, by the Pod's uid. */
   readonly #victims = new Map<string | undefined, string | undefined>();
@@ -35,7 +37,7 @@ export class NoticeLog {
   constructor(stage: Stage, server: WebhookServer) {
     this.#stage = stage;
     this.#server = server;
-    server.refusals.set(NOTICE_URL, [{ status: 503 }]);
+    server.refusals.set(NOTIFICATION_URL, [{ status: 503 }]);
     stage.api.onCommit(({ ref, change }) => {
       const { uid, annotations, deletionTimestamp } = change.object.metadata;
       if (ref.plural === PODS.plural && deletionTimestamp && annotations?.[ANNOTATION.preemptedBy])
@@ -43,7 +45,9 @@ export class NoticeLog {
     });
   }
 
-  /** Waits for the outstanding notices, and finds the jobs whose preempted Pods they miscount. */
+  /**
+   * Waits for the outstanding notifications, and finds the jobs whose preempted Pods they miscount.
+   */
   async close(): Promise<readonly Finding[]> {
     for (let waitedMs = 0; ; waitedMs += CHECK_EVERY_MS) {
       const findings = this.#judge();
@@ -54,12 +58,14 @@ export class NoticeLog {
 
   /** A job that was deleted sends nothing more, so only the existing jobs are judged. */
   #judge(): readonly Finding[] {
-    // A new leader may send a notice again.
-    const notices = new Map(this.#server.arrivals.map((notice) => [notice.id, notice]));
+    // A new leader may send a notification again.
+    const notifications = new Map(
+      this.#server.arrivals.map((notification) => [notification.id, notification]),
+    );
     return readCluster(this.#stage.api).jobs.flatMap(({ name }): Finding[] => {
       const preempted = [...this.#victims.values()].filter((job) => job === name).length;
-      const notified = sum([...notices.values()], (notice) =>
-        notice.name === name ? notice.count : 0,
+      const notified = sum([...notifications.values()], (notification) =>
+        notification.name === name ? notification.count : 0,
       );
       if (notified === preempted) return [];
       const kind = `notices count too ${notified < preempted ? 'few' : 'many'} preempted Pods`;

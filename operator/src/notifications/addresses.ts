@@ -1,7 +1,7 @@
 import { isAllowedAddress } from '../../../common/model/isAllowedAddress.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type KubeObject } from '../../../common/ports/kubeApi.ts';
-import { WEBHOOK_SECRET_TYPE } from '../../../common/schema/crd/notices.ts';
+import { WEBHOOK_SECRET_TYPE } from '../../../common/schema/crd/notifications.ts';
 import { SECRETS } from '../../../common/schema/kubeKinds.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { Semaphore } from '../../../common/system/semaphore.ts';

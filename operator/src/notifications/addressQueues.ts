@@ -13,7 +13,7 @@ export interface AddressQueueOptions {
   readonly webhook?: Webhook | undefined;
   readonly clock: Clock;
   readonly log: Logger;
-  readonly metrics: Pick<Metrics, 'notice' | 'noticeAttempt'>;
+  readonly metrics: Pick<Metrics, 'notification' | 'notificationAttempt'>;
 }
 
 export interface Attempt extends Part {
@@ -23,7 +23,7 @@ export interface Attempt extends Part {
 }
 
 export interface Entry extends Candidate {
-  /** Called after a request with notices of this receiver, which has then left the queue. */
+  /** Called after a request with notifications of this receiver, which has then left the queue. */
   readonly onAttempt: (attempt: Attempt) => void;
 }
 
@@ -37,7 +37,7 @@ interface Queue {
 
 /** Minimum interval between two requests to one address. Slack accepts one a second. */
 const INTERVAL_MS = 2_000;
-/** An idle address waits this long for further notices of the same incident. */
+/** An idle address waits this long for further notifications of the same incident. */
 const COLLECT_MS = 200;
 
 /** One queue of receivers for each address. It exists while a receiver waits or a pause lasts. */
@@ -118,10 +118,13 @@ export class AddressQueues {
   async #post(first: Entry, entries: readonly Entry[]): Promise<Failure | undefined> {
     const { clock, metrics } = this.#options;
     const { address, format } = first;
-    const { notices, parts } = decideMessage(first, entries);
-    if (notices.length === 0) return undefined;
-    const failure = await this.#poster.post(address, FORMATS[format].body(notices, clock.nowMs()));
-    metrics.noticeAttempt(format, failure === undefined ? 'ok' : 'error');
+    const { notifications, parts } = decideMessage(first, entries);
+    if (notifications.length === 0) return undefined;
+    const failure = await this.#poster.post(
+      address,
+      FORMATS[format].body(notifications, clock.nowMs()),
+    );
+    metrics.notificationAttempt(format, failure === undefined ? 'ok' : 'error');
     const jitter = this.#rng.next();
     for (const [entry, part] of parts) {
       this.leave(entry);

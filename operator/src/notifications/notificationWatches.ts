@@ -8,7 +8,7 @@ import { cronJobOf, objectKey, ownReceivers, receiversOf } from './receivers.ts'
 import type { Owner, Subject } from './types.ts';
 
 /** Keeps the courier's receivers current, and enqueues only objects that have or had a receiver. */
-export function noticeWatches(world: World, courier: Courier): readonly Watch[] {
+export function notificationWatches(world: World, courier: Courier): readonly Watch[] {
   const { serviceJobs, adhocJobs, cronJobs, podSets, roles } = world;
   const owners: readonly CacheReader<Owner>[] = [roles, cronJobs, serviceJobs, adhocJobs];
   const subjects: readonly CacheReader<Subject>[] = [serviceJobs, adhocJobs, cronJobs, podSets];

@@ -1,22 +1,24 @@
 import { shortHash } from '../../../common/model/hash.ts';
 import { isoTime, parseTime } from '../../../common/model/timestamps.ts';
-import { MAX_NOTICE_LENGTH, MAX_UNSENT } from '../../../common/schema/crd/notices.ts';
+import { MAX_NOTIFICATION_LENGTH, MAX_UNSENT } from '../../../common/schema/crd/notifications.ts';
 import { asksFor, EVENT_RULES, type EventFacts } from './rules/events.ts';
 import { ALERT_MS } from './rules/formats.ts';
-import type { Outbox, Outcome, UnsentNotice } from './types.ts';
+import type { Outbox, Outcome, UnsentNotification } from './types.ts';
 
 export interface OutboxPlan {
   /** The next `status.notices`; undefined if there is nothing to store. */
   readonly outbox: Outbox | undefined;
-  /** Notices that are dropped because the outbox is full. */
-  readonly overflow: readonly UnsentNotice[];
+  /** Notifications that are dropped because the outbox is full. */
+  readonly overflow: readonly UnsentNotification[];
   /** When the next event is due, or infinity. */
   readonly wakeAtMs: number;
 }
 
 type OutcomeOf = (receiverKey: string, id: string) => Outcome | undefined;
 
-/** Removes the notices that have an outcome or no receiver any more, and adds the new events. */
+/**
+ * Removes the notifications that have an outcome or no receiver any more, and adds the new events.
+ */
 export function decideOutbox(facts: EventFacts, outcomeOf: OutcomeOf): OutboxPlan {
   const { subject, receivers } = facts;
   if (receivers.length === 0) return { outbox: undefined, overflow: [], wakeAtMs: Infinity };
@@ -29,21 +31,25 @@ export function decideOutbox(facts: EventFacts, outcomeOf: OutcomeOf): OutboxPla
   const findings = EVENT_RULES.map((rule) => rule(facts, marks));
   for (const finding of findings) Object.assign(marks, finding.marks);
   const keys = new Set(receivers.map(({ key }) => key));
-  const remaining = stored.map((notice) => ({
-    ...notice,
-    to: notice.to.filter((key) => keys.has(key) && outcomeOf(key, notice.id) === undefined),
+  const remaining = stored.map((notification) => ({
+    ...notification,
+    to: notification.to.filter(
+      (key) => keys.has(key) && outcomeOf(key, notification.id) === undefined,
+    ),
   }));
   const added = findings
     .flatMap(({ events = [] }) => events)
-    .map(({ occurrence, audience, message, ...notice }) => ({
-      id: `${subject.metadata.uid}-${shortHash(`${notice.event} ${occurrence}`, 10)}`,
-      ...notice,
-      message: message.slice(0, MAX_NOTICE_LENGTH).toWellFormed(),
-      to: audience.filter((receiver) => asksFor(receiver, notice.event)).map(({ key }) => key),
+    .map(({ occurrence, audience, message, ...notification }) => ({
+      id: `${subject.metadata.uid}-${shortHash(`${notification.event} ${occurrence}`, 10)}`,
+      ...notification,
+      message: message.slice(0, MAX_NOTIFICATION_LENGTH).toWellFormed(),
+      to: audience
+        .filter((receiver) => asksFor(receiver, notification.event))
+        .map(({ key }) => key),
     }));
   const all = [...remaining, ...added].filter(({ to }) => to.length > 0);
   const overflow = all.toSorted(failuresLast).slice(0, Math.max(all.length - MAX_UNSENT, 0));
-  const unsent = all.filter((notice) => !overflow.includes(notice));
+  const unsent = all.filter((notification) => !overflow.includes(notification));
   const dropped =
     droppedBefore +
     overflow.flatMap(({ to }) => to).length +
@@ -65,15 +71,15 @@ export function decideOutbox(facts: EventFacts, outcomeOf: OutcomeOf): OutboxPla
   };
 }
 
-/** Keeps the notices that Alertmanager has accepted until their alerts end. */
+/** Keeps the notifications that Alertmanager has accepted until their alerts end. */
 function decideFiring({ subject, receivers, nowMs }: EventFacts, outcomeOf: OutcomeOf) {
   const { unsent = [], firing = [] } = subject.status?.notices ?? {};
   const keys = new Set(
     receivers.filter(({ spec }) => spec.format === 'Alertmanager').map(({ key }) => key),
   );
-  const accepted = unsent.map((notice) => ({
-    ...notice,
-    to: notice.to.filter((key) => outcomeOf(key, notice.id) === 'delivered'),
+  const accepted = unsent.map((notification) => ({
+    ...notification,
+    to: notification.to.filter((key) => outcomeOf(key, notification.id) === 'delivered'),
     endsAt: isoTime(nowMs + ALERT_MS),
   }));
   return [...firing, ...accepted]
@@ -82,9 +88,9 @@ function decideFiring({ subject, receivers, nowMs }: EventFacts, outcomeOf: Outc
     .slice(-MAX_UNSENT);
 }
 
-const isFailure = ({ event }: UnsentNotice): boolean =>
+const isFailure = ({ event }: UnsentNotification): boolean =>
   event !== 'Preempted' && event !== 'LongWait';
 
-/** A series of preemptions must not displace the notice of a rollback. */
-const failuresLast = (left: UnsentNotice, right: UnsentNotice): number =>
+/** A series of preemptions must not displace the notification of a rollback. */
+const failuresLast = (left: UnsentNotification, right: UnsentNotification): number =>
   Number(isFailure(left)) - Number(isFailure(right));

@@ -2,17 +2,17 @@ import { z } from 'zod';
 import { count, objectName, patterned, seconds, text, time } from './fields.ts';
 import { kube } from './kubeMeta.ts';
 
-/** The receivers that a job or a role names, and the notices that wait for them. */
+/** The receivers that a job or a role names, and the notifications that wait for them. */
 
 const MAX_RECEIVERS = 4;
 /** A run has its own receivers, those of its CronJob, and those of up to 16 roles. */
 const MAX_RECIPIENTS = 18 * MAX_RECEIVERS;
 export const MAX_UNSENT = 20;
-export const MAX_NOTICE_LENGTH = 1024;
+export const MAX_NOTIFICATION_LENGTH = 1024;
 export const DEFAULT_LONG_WAIT_SECONDS = 600;
 export const WEBHOOK_SECRET_TYPE = 'mezzo.dev/webhook';
 
-const NoticeEvent = z
+const NotificationEvent = z
   .enum(['RunFailed', 'RollBack', 'UpdateFailed', 'Preempted', 'LongWait', 'RunSkipped'])
   .describe('What happened. UpdateFailed is a failed update that is not rolled back.');
 
@@ -42,9 +42,9 @@ export const ReceiverSpec = z
       .optional()
       .meta(kube({ description: 'Format of the requests.', default: 'Mezzo' })),
     events: z
-      .array(NoticeEvent)
+      .array(NotificationEvent)
       .min(1)
-      .max(NoticeEvent.options.length)
+      .max(NotificationEvent.options.length)
       .optional()
       .meta(kube({ description: 'Events to send; all of them when left out.', list: 'set' })),
     longWaitSeconds: seconds(
@@ -104,16 +104,16 @@ const receiverKeys = (description: string) =>
     .max(MAX_RECIPIENTS)
     .meta(kube({ description, list: 'atomic' }));
 
-export const UnsentNotice = z.object({
+export const UnsentNotification = z.object({
   id: text(128, 'Id of the notification, the same in every request.'),
-  event: NoticeEvent,
+  event: NotificationEvent,
   at: time('When it happened.'),
-  message: text(MAX_NOTICE_LENGTH, 'Human-readable details.'),
+  message: text(MAX_NOTIFICATION_LENGTH, 'Human-readable details.'),
   count: count('Number of preempted tasks, pending instances or skipped times.').optional(),
   to: receiverKeys('Receivers that have not accepted it yet.'),
 });
 
-const FiringAlert = UnsentNotice.extend({
+const FiringAlert = UnsentNotification.extend({
   to: receiverKeys('Receivers that have accepted it.'),
   endsAt: time('When the alert ends.'),
 });
@@ -121,7 +121,7 @@ const FiringAlert = UnsentNotice.extend({
 export const Outbox = z
   .object({
     unsent: z
-      .array(UnsentNotice)
+      .array(UnsentNotification)
       .max(MAX_UNSENT)
       .optional()
       .meta(kube({ description: 'Notifications to deliver, oldest first.', list: 'atomic' })),

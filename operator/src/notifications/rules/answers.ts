@@ -1,7 +1,7 @@
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import type { Failure } from '../types.ts';
 
-/** A wrong header must not silence an address for longer than a notice is kept. */
+/** A wrong header must not silence an address for longer than a notification is kept. */
 const MAX_PAUSE_MS = 3_600_000;
 
 /** A server or a firewall answers with these statuses if it objects to the content. */

@@ -17,17 +17,17 @@ import {
   RECEIVERS_READY,
   receiversCondition,
 } from './decideReceivers.ts';
-import { noticeWatches } from './noticeWatches.ts';
+import { notificationWatches } from './notificationWatches.ts';
 import { cronJobOf, ownReceivers, receiversOf } from './receivers.ts';
-import type { Notice, Owner, Subject, UnsentNotice } from './types.ts';
+import type { Notification, Owner, Subject, UnsentNotification } from './types.ts';
 
-export interface NoticeOptions extends CourierOptions {
+export interface NotificationOptions extends CourierOptions {
   readonly world: World;
   readonly kube: KubeApi;
   readonly recorder: Recorder;
 }
 
-interface Context extends NoticeOptions {
+interface Context extends NotificationOptions {
   readonly courier: Courier;
 }
 
@@ -39,17 +39,19 @@ const KINDS = {
   Role: { cache: 'roles', ref: kinds.ROLES },
 } as const;
 
-/** Few enough that a storm of notices leaves the API client's request slots to the scheduler. */
+/**
+ * Few enough that a storm of notifications leaves the API client's request slots to the scheduler.
+ */
 const CONCURRENCY = 2;
 const CONFLICT_MS = 200;
 
 /** Writes `status.notices` and `status.receivers`. Keys are `kind/namespace/name`. */
-export function createNoticeController(options: NoticeOptions): Controller {
+export function createNotificationController(options: NotificationOptions): Controller {
   const context = { ...options, courier: new Courier(options) };
   return {
     name: 'notice',
     concurrency: CONCURRENCY,
-    watches: noticeWatches(options.world, context.courier),
+    watches: notificationWatches(options.world, context.courier),
     reconcile: (key) =>
       reconcile(context, key).catch((error: unknown) => {
         // Other controllers write the same statuses, so a conflict is no failure, and they go first.
@@ -71,7 +73,7 @@ async function reconcile(context: Context, key: string): Promise<WorkResult> {
   const subject = object !== undefined && isSubject(object) ? object : undefined;
   const stored = subject?.status?.notices?.unsent ?? [];
   courier.forgetOutcomes(key, (to, id) =>
-    stored.some((notice) => notice.id === id && notice.to.includes(to)),
+    stored.some((notification) => notification.id === id && notification.to.includes(to)),
   );
   if (object === undefined) return { kind: 'awaitChange' };
   const nowMs = clock.nowMs();
@@ -95,21 +97,25 @@ async function reconcile(context: Context, key: string): Promise<WorkResult> {
   return Number.isFinite(delayMs) ? { kind: 'requeueAfter', delayMs } : { kind: 'awaitChange' };
 }
 
-/** Notices are sent only once they are stored, so a duplicate has the same id and content. */
+/** Notifications are sent only once they are stored, so a duplicate has the same id and content. */
 function handOver(courier: Courier, subject: Subject, { outbox, overflow }: OutboxPlan): void {
-  for (const { to, ...notice } of overflow)
-    for (const key of to) courier.drop(key, noticeAbout(subject, notice));
-  for (const { to, ...notice } of outbox?.unsent ?? [])
-    for (const key of to) courier.send(key, noticeAbout(subject, notice));
-  for (const { to, endsAt, ...notice } of outbox?.firing ?? [])
-    for (const key of to) courier.repeat(key, { ...noticeAbout(subject, notice), endsAt });
+  for (const { to, ...notification } of overflow)
+    for (const key of to) courier.drop(key, notificationAbout(subject, notification));
+  for (const { to, ...notification } of outbox?.unsent ?? [])
+    for (const key of to) courier.send(key, notificationAbout(subject, notification));
+  for (const { to, endsAt, ...notification } of outbox?.firing ?? [])
+    for (const key of to)
+      courier.repeat(key, { ...notificationAbout(subject, notification), endsAt });
 }
 
-function noticeAbout(subject: Subject, notice: Omit<UnsentNotice, 'to'>): Notice {
+function notificationAbout(
+  subject: Subject,
+  notification: Omit<UnsentNotification, 'to'>,
+): Notification {
   const { kind = '', metadata, spec } = subject;
   const whole = spec.owner ?? cronJobOf(subject);
   return {
-    ...notice,
+    ...notification,
     kind,
     namespace: metadata.namespace ?? '',
     name: metadata.name,

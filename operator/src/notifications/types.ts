@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type * as schema from '../../../common/schema/crd/notices.ts';
+import type * as schema from '../../../common/schema/crd/notifications.ts';
 import type {
   AdhocJobObject,
   CronJobObject,
@@ -11,12 +11,12 @@ import type {
 export type ReceiverSpec = z.infer<typeof schema.ReceiverSpec>;
 export type ReceiverStatus = z.infer<typeof schema.ReceiverStatus>;
 export type Outbox = z.infer<typeof schema.Outbox>;
-export type UnsentNotice = z.infer<typeof schema.UnsentNotice>;
+export type UnsentNotification = z.infer<typeof schema.UnsentNotification>;
 
 /** An object that may name receivers. */
 export type Owner = ServiceJobObject | AdhocJobObject | CronJobObject | RoleObject;
 
-/** A workload or CronJob that notices are about. Each kind has a part of these fields. */
+/** A workload or CronJob that notifications are about. Each kind has a part of these fields. */
 export interface Subject extends Pick<PodSetObject, 'kind' | 'metadata'> {
   readonly spec: (
     | Pick<AdhocJobObject['spec'], 'role'>
@@ -40,8 +40,8 @@ export interface Receiver {
   readonly since: string;
 }
 
-/** A notice as Mezzo's format carries it. Field names are API. */
-export interface Notice extends Omit<UnsentNotice, 'to'> {
+/** A notification as Mezzo's format carries it. Field names are API. */
+export interface Notification extends Omit<UnsentNotification, 'to'> {
   readonly kind: string;
   readonly namespace: string;
   readonly name: string;
@@ -65,7 +65,7 @@ export interface Failure {
   readonly problem: string;
   /** The pause that the server asks for. */
   readonly pauseMs?: number;
-  /** True if a single notice in the request may be the cause. */
+  /** True if a single notification in the request may be the cause. */
   readonly isRefusal?: boolean;
 }
 
@@ -75,6 +75,6 @@ export type Outcome = 'delivered' | 'dropped';
 export interface ReceiverReport {
   readonly problem: string | undefined;
   readonly deliveredAt: string | undefined;
-  /** Dropped notices that the owner's status does not count yet. */
+  /** Dropped notifications that the owner's status does not count yet. */
   readonly dropped: number;
 }

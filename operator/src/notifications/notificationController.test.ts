@@ -18,10 +18,10 @@ import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { EventList, NO_METRICS, OperatorWorld } from '../../../test/support/operatorWorld.ts';
 import { ControllerQueues } from '../manager/controllerQueues.ts';
 import { atOnce } from '../runtime/inSlices.ts';
-import { createNoticeController } from './noticeController.ts';
-import { owesNotices } from './owesNotices.ts';
+import { createNotificationController } from './notificationController.ts';
+import { owesNotifications } from './owesNotifications.ts';
 import { MAX_WAITING, ReceiverQueue } from './receiverQueue.ts';
-import type { Notice } from './types.ts';
+import type { Notification } from './types.ts';
 
 const SERVER = 'https://hooks.test';
 const receiver = (name: string, more: object = {}) => ({ name, url: `${SERVER}/${name}`, ...more });
@@ -33,7 +33,7 @@ const skipped = (state: string) => ({
 interface Request {
   readonly url: string;
   readonly body: object;
-  readonly notices: Notice[];
+  readonly notices: Notification[];
   readonly authorization: string | undefined;
   readonly atMs: number;
 }
@@ -53,7 +53,7 @@ class Scene {
     all.make(ROLES, 'eng', { path: 'eng', notify, ...role });
     const ports = { clock, log: silentLog, metrics: NO_METRICS, rng: createSeededRng('test') };
     const post: Webhook['post'] = (url, body, { authorization }) => {
-      const { notices } = body as { notices: Notice[] };
+      const { notices } = body as { notices: Notification[] };
       const request = { url, body, notices, authorization, atMs: clock.nowMs() };
       this.requests.push(request);
       if (url.includes('hangs')) return new Promise<never>(() => undefined);
@@ -69,7 +69,7 @@ class Scene {
       return what.includes('secrets') ? this.secretRefusal : undefined;
     });
     const settings = { allowed: [SERVER], namespace: 'system', webhook: { post } };
-    const controller = createNoticeController({
+    const controller = createNotificationController({
       ...ports,
       ...settings,
       world: all.world,
@@ -91,10 +91,10 @@ class Scene {
 
   get isOwed(): boolean {
     const { world } = this.all;
-    return world.adhocJobs.list().some((job) => owesNotices(world, job, this.clock.nowMs()));
+    return world.adhocJobs.list().some((job) => owesNotifications(world, job, this.clock.nowMs()));
   }
 
-  heard(name = 'up'): readonly Notice[] {
+  heard(name = 'up'): readonly Notification[] {
     return this.requests.filter(({ url }) => url.endsWith(name)).flatMap(({ notices }) => notices);
   }
 
@@ -304,7 +304,7 @@ describe('limits', () => {
 
   test('a full queue drops new notices', () => {
     const queue = new ReceiverQueue();
-    for (let id = 0; id <= MAX_WAITING; id += 1) queue.add({ id: String(id) } as Notice);
+    for (let id = 0; id <= MAX_WAITING; id += 1) queue.add({ id: String(id) } as Notification);
     expect(queue.uncounted()).toEqual([{ id: String(MAX_WAITING) }]);
   });
 });

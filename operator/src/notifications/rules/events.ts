@@ -1,10 +1,10 @@
 import { isSuspension } from '../../../../common/model/dependencies/linkedJob.ts';
 import { resultRecordedAt } from '../../../../common/model/resultRecordedAt.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
-import { DEFAULT_LONG_WAIT_SECONDS } from '../../../../common/schema/crd/notices.ts';
+import { DEFAULT_LONG_WAIT_SECONDS } from '../../../../common/schema/crd/notifications.ts';
 import { WAITING_FOR_TURN } from '../../placement/decidePendingReport.ts';
 import { STUCK_REASONS } from '../../tasks/rules/podState.ts';
-import type { Outbox, Receiver, Subject, UnsentNotice } from '../types.ts';
+import type { Outbox, Receiver, Subject, UnsentNotification } from '../types.ts';
 
 export interface EventFacts {
   readonly subject: Subject;
@@ -12,7 +12,7 @@ export interface EventFacts {
   readonly nowMs: number;
 }
 
-interface NewEvent extends Omit<UnsentNotice, 'id' | 'to'> {
+interface NewEvent extends Omit<UnsentNotification, 'id' | 'to'> {
   /** Distinguishes the event from the subject's other events of this type. */
   readonly occurrence: string | number;
   /** The receivers for which the event is new, whether or not they ask for its type. */
@@ -33,7 +33,7 @@ const presentAt = (receivers: readonly Receiver[], at: string): readonly Receive
 
 const failedRun: EventRule = ({ subject: { status = {} }, receivers }, handled) => {
   const { result, finishedAt: at, after, conditions } = status;
-  // The failure of a parent has its own notice. A parent that is too late has none.
+  // The failure of a parent has its own notification. A parent that is too late has none.
   const isConsequence =
     after?.state === 'Skipped' && after.parents.some(({ state }) => state === 'Failed');
   if (result !== 'Failed' || isConsequence || isSuspension(after?.cause) || at === undefined)
@@ -48,7 +48,7 @@ const failedRun: EventRule = ({ subject: { status = {} }, receivers }, handled) 
   };
 };
 
-/** Minimum interval between two notices of skipped times of one CronJob. */
+/** Minimum interval between two notifications of skipped times of one CronJob. */
 const SKIPPED_INTERVAL_MS = 3_600_000;
 
 /** Sums up the times that a schedule has skipped. A follower has a run for each skip instead. */
@@ -101,14 +101,17 @@ const failedUpdates: EventRule = ({ subject: { status }, receivers }, { updateAt
   return last === undefined ? {} : { events, marks: { updateAt: last.at } };
 };
 
-/** Tasks are evicted one by one, so a notice waits this long for further victims. */
+/** Tasks are evicted one by one, so a notification waits this long for further victims. */
 const COLLECT_MS = 3_000;
 /** In a long storm all listed records are always recent, so this number ends the collecting. */
 const MAX_COLLECTED = 100;
-/** Minimum interval between two notices of preemptions of one workload. */
+/** Minimum interval between two notifications of preemptions of one workload. */
 const PREEMPTED_INTERVAL_MS = 30_000;
 
-/** Sums up the preemptions since the last notice, also those that have left `status.preempted`. */
+/**
+ * Sums up the preemptions since the last notification, also those that have left
+ * `status.preempted`.
+ */
 const preemptions: EventRule = ({ subject: { status = {} }, receivers, nowMs }, handled) => {
   const { preempted: records = [], result } = status;
   const last = records.at(-1);

@@ -1,16 +1,16 @@
 import { describe, expect, test } from '@jest/globals';
 import { ADHOC_JOBS, CRON_JOBS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
-import type { Notice } from '../../operator/src/notices/types.ts';
+import type { Notification } from '../../operator/src/notifications/types.ts';
 import { Shop, shortTemplate } from './shop.ts';
 
 const notify = [{ name: 'team', url: 'https://gate.test/team', longWaitSeconds: 20 }];
 const FAILING = { role: 'eng', template: shortTemplate('crashes') };
 
-function listen(shop: Shop, { refusals = 0 } = {}): Notice[] {
-  const heard: Notice[] = [];
+function listen(shop: Shop, { refusals = 0 } = {}): Notification[] {
+  const heard: Notification[] = [];
   shop.gate = (body) => {
     if (shop.asked.length <= refusals) return Promise.resolve({ status: 503, body: '' });
-    heard.push(...(body as { notices: Notice[] }).notices);
+    heard.push(...(body as { notices: Notification[] }).notices);
     return Promise.resolve({ status: 200, body: '' });
   };
   return heard;
@@ -32,7 +32,7 @@ describe('a failed run', () => {
       };
       shop.make(ADHOC_JOBS, 'run', { ...FAILING, notify, ttlSecondsAfterFinished: 0 });
       await shop.until('deleted', () => runs(shop).length === 0);
-      expect(new Set(heard.map((notice) => JSON.stringify(notice))).size).toBe(1);
+      expect(new Set(heard.map((notification) => JSON.stringify(notification))).size).toBe(1);
       expect(heard[0]).toMatchObject({ event: 'RunFailed', name: 'run', role: 'eng' });
       deliveries.push(heard.length);
     }

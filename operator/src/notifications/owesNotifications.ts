@@ -3,8 +3,8 @@ import { decideOutbox } from './decideOutbox.ts';
 import { receiversOf } from './receivers.ts';
 import type { Subject } from './types.ts';
 
-/** True while deleting an ended job would lose a notice, whether it is stored yet or not. */
-export function owesNotices(world: World, subject: Subject, nowMs: number): boolean {
+/** True while deleting an ended job would lose a notification, whether it is stored yet or not. */
+export function owesNotifications(world: World, subject: Subject, nowMs: number): boolean {
   const receivers = receiversOf(world, subject, nowMs);
   return decideOutbox({ subject, receivers, nowMs }, () => undefined).outbox?.unsent !== undefined;
 }

@@ -15,7 +15,14 @@ import {
 import { FiringAlerts } from './firingAlerts.ts';
 import { ReceiverQueue } from './receiverQueue.ts';
 import { ownerKeyOf } from './receivers.ts';
-import type { Address, Notice, Outcome, Receiver, ReceiverReport, ReceiverSpec } from './types.ts';
+import type {
+  Address,
+  Notification,
+  Outcome,
+  Receiver,
+  ReceiverReport,
+  ReceiverSpec,
+} from './types.ts';
 
 export interface CourierOptions extends AddressOptions, AddressQueueOptions {
   /** The operator's namespace, which has the Secrets of Roles. */
@@ -42,7 +49,9 @@ interface Route {
 const RECHECK_MS = 15_000;
 const RETRY = { firstMs: 5_000, longestMs: 60_000, jitter: [0.75, 1] } as const;
 
-/** Delivers stored notices. It writes nothing to Kubernetes, and no reconcile waits for it. */
+/**
+ * Delivers stored notifications. It writes nothing to Kubernetes, and no reconcile waits for it.
+ */
 export class Courier {
   /** Keys of the subjects and owners that have something to record. */
   readonly changes = new Channel();
@@ -103,29 +112,31 @@ export class Courier {
     this.#leave(this.#routes.get(key));
     this.#routes.delete(key);
     for (const { event } of queue?.first(queue.size) ?? [])
-      this.#options.metrics.notice(event, 'cancelled');
+      this.#options.metrics.notification(event, 'cancelled');
   }
 
-  send(key: string, notice: Notice): void {
-    if (this.#routes.get(key)?.queue.add(notice) === true) this.#work.add(key);
+  send(key: string, notification: Notification): void {
+    if (this.#routes.get(key)?.queue.add(notification) === true) this.#work.add(key);
   }
 
   /** Repeats an alert until its `endsAt`, even if its subject is deleted. */
-  repeat(key: string, alert: Notice): void {
+  repeat(key: string, alert: Notification): void {
     const route = this.#routes.get(key);
     if (route?.spec.format !== 'Alertmanager') return;
     if (route.firing.add(alert, this.#options.clock.nowMs())) this.#work.add(key);
   }
 
-  drop(key: string, notice: Notice): void {
-    this.#routes.get(key)?.queue.drop(notice);
+  drop(key: string, notification: Notification): void {
+    this.#routes.get(key)?.queue.drop(notification);
     this.changes.send(ownerKeyOf(key));
   }
 
   readonly outcomeOf = (key: string, id: string): Outcome | undefined =>
     this.#routes.get(key)?.queue.outcomeOf(id);
 
-  /** Forgets the outcomes of a subject's notices, except those that its status still lists. */
+  /**
+   * Forgets the outcomes of a subject's notifications, except those that its status still lists.
+   */
   forgetOutcomes(subjectKey: string, isListed: (key: string, id: string) => boolean): void {
     const all = this.#finished.get(subjectKey) ?? [];
     for (const { key, id } of all) if (!isListed(key, id)) this.#routes.get(key)?.queue.forget(id);
@@ -147,17 +158,17 @@ export class Courier {
     };
   }
 
-  #finish(key: string, notices: readonly Notice[], outcome: Outcome): void {
+  #finish(key: string, notifications: readonly Notification[], outcome: Outcome): void {
     const queue = this.#routes.get(key)?.queue;
     if (queue === undefined) return;
-    for (const { id, event, kind, namespace, name } of notices) {
+    for (const { id, event, kind, namespace, name } of notifications) {
       const subjectKey = `${kind}/${namespace}/${name}`;
       if (queue.outcomeOf(id) !== undefined) continue;
       queue.finish(id, outcome);
       this.#finished.set(subjectKey, [...(this.#finished.get(subjectKey) ?? []), { key, id }]);
-      this.#options.metrics.notice(event, outcome);
+      this.#options.metrics.notification(event, outcome);
     }
-    for (const { kind, namespace, name } of notices)
+    for (const { kind, namespace, name } of notifications)
       this.changes.send(`${kind}/${namespace}/${name}`);
   }
 
@@ -173,7 +184,7 @@ export class Courier {
     return Number.isFinite(delayMs) ? { kind: 'requeueAfter', delayMs } : { kind: 'awaitChange' };
   }
 
-  /** Checks the address, and joins its queue if a notice or a repeat is due. */
+  /** Checks the address, and joins its queue if a notification or a repeat is due. */
   async #resolve(key: string, route: Route): Promise<void> {
     const { clock, metrics, namespace } = this.#options;
     const { spec, queue, firing } = route;
@@ -184,7 +195,7 @@ export class Courier {
     if (!isDue || !equalJson(route.entry?.address, address)) this.#leave(route);
     route.addressProblem = 'problem' in address ? address.problem : undefined;
     if ('problem' in address) {
-      if (isDue) metrics.noticeAttempt(spec.format ?? 'Mezzo', 'error');
+      if (isDue) metrics.notificationAttempt(spec.format ?? 'Mezzo', 'error');
       this.#backOff(route, this.#rng.next());
     } else if (isDue) route.entry ??= this.#join(key, route, address);
     route.isChecked ||= route.entry === undefined;
