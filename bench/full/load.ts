@@ -63,7 +63,7 @@ export class Load {
     this.jobs = new Jobs(api, this.tasks.successors);
     api.onCommit(({ by, ref, change: { type, object } }) => {
       if (by !== 'operator') return;
-      // The feed may rightly miss a Pod that is soon gone, such as a stand-in.
+      // The feed may rightly miss a Pod that is soon gone, such as a blocking Pod.
       if (ref === PODS && type === 'added' && slotOf(object as Pod).owner === 'plain')
         this.feedDelay.expect(object.metadata.name);
     });

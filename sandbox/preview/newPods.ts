@@ -4,6 +4,7 @@
  */
 
 import { ADMITTED_RECORD } from '../../common/model/admittedRecord.ts';
+import { isBlockingPod } from '../../common/model/blockingPod.ts';
 import {
   ADMISSION_GATE,
   ADMITTED_AS,
@@ -12,7 +13,6 @@ import {
   UNTRACKED_AT,
 } from '../../common/model/guest.ts';
 import { LABEL, PLACEHOLDER_LABEL } from '../../common/model/labels.ts';
-import { isStandIn } from '../../common/model/standIn.ts';
 import { controllerOf } from '../../common/schema/guestOwner.ts';
 import {
   NAMESPACES,
@@ -41,7 +41,7 @@ export const isActive = (pod: Pod | undefined): boolean =>
 
 /** True for a Pod that only keeps capacity free for another. */
 export const isHelper = (pod: Pod): boolean =>
-  isStandIn(pod) || pod.metadata.labels?.[PLACEHOLDER_LABEL] !== undefined;
+  isBlockingPod(pod) || pod.metadata.labels?.[PLACEHOLDER_LABEL] !== undefined;
 
 export const isOfNode = (pod: Pod): boolean =>
   /^(DaemonSet|Node)$/.test(controllerOf(pod)?.kind ?? '');

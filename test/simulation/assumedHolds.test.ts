@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { PretendFramework } from '../support/pretendFramework.ts';
 import { Deployment } from './guests/controllers.ts';
-import { isStandIn } from './guests/guestFacts.ts';
+import { isBlockingPod } from './guests/guestFacts.ts';
 import { GuestWorld } from './guests/guestWorld.ts';
 import { ALLOWS_EXTRA, heldRoom, recordsOf, startWithMoves } from './training/moveFixtures.ts';
 import { editService } from './untidy/changes.ts';
@@ -152,10 +152,10 @@ describe('a plan whose write fails again and again', () => {
 
   test('gets no stand-in', async () => {
     const world = await failing((each) => each.run(Deployment, 'plain/backlog', 1, { cpus: 3 }));
-    let standIns = 0;
-    world.api.onCommit(() => (standIns += world.pods.filter(isStandIn).length));
+    let blockingPods = 0;
+    world.api.onCommit(() => (blockingPods += world.pods.filter(isBlockingPod).length));
     await world.pass(30);
-    expect(standIns).toBe(0);
+    expect(blockingPods).toBe(0);
   });
 
   test('rescinds no offer', async () => {

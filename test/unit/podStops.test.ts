@@ -14,7 +14,7 @@ const ALLOWED = {
   'mesos/frameworks/status/podWriter.ts': 'the framework has asked for it, or is told why',
   'reservations/volumes/volumeController.ts': "the Pod does Mezzo's own work",
   'scheduler/placeholders/placeholderWriter.ts': 'the Pod runs nothing',
-  'scheduler/standIns/standIns.ts': 'the Pod runs nothing',
+  'scheduler/blockingPods/blockingPods.ts': 'the Pod runs nothing',
 };
 
 test('no other file evicts or deletes a Pod without killTask, which records the reason', () => {

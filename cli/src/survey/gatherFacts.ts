@@ -1,7 +1,7 @@
+import { isBlockingPod } from '../../../common/model/blockingPod.ts';
 import { GUEST_SETTING } from '../../../common/model/guest.ts';
 import { PLACEHOLDER_LABEL } from '../../../common/model/labels.ts';
 import { sumOf } from '../../../common/model/resources.ts';
-import { isStandIn } from '../../../common/model/standIn.ts';
 import { namedRoleOf } from '../../../common/schema/givenRoles.ts';
 import { NAMESPACES, NODES, PODS, RESOURCE_QUOTAS } from '../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
@@ -57,8 +57,8 @@ const CONTROL_PLANE = /^node-role\.kubernetes\.io\/(control-plane|master)$/;
 function surveyedPod(pod: Pod): SurveyedPod | undefined {
   const record = podRecordOf(pod);
   const { labels = {}, annotations = {} } = pod.metadata;
-  // Stand-ins and placeholders are no work of their own: they stand for work that waits.
-  if (record === undefined || isStandIn(pod) || PLACEHOLDER_LABEL in labels) return undefined;
+  // Blocking Pods and placeholders are no work of their own: they stand for work that waits.
+  if (record === undefined || isBlockingPod(pod) || PLACEHOLDER_LABEL in labels) return undefined;
   const setting = (key: string) => labels[key] ?? annotations[key];
   return {
     ...record,

@@ -106,8 +106,8 @@ function withQuota(table: RoleTable | undefined, [before, quota]: RowChange<Quot
   const quotaOf = table && withVersion(table.quotaOf, path, [before, quota]);
   if (!table || !quotaOf || quotaOf === table.quotaOf) return quotaOf && table;
   const [former = [], records = []] = [before?.status?.roles, quota.status?.roles];
-  const hasStandIn = [...former, ...records].some((record) => !storedRole(table, record.path));
-  if (hasStandIn && !equalJson(former, records)) return undefined;
+  const hasBlockingPod = [...former, ...records].some((record) => !storedRole(table, record.path));
+  if (hasBlockingPod && !equalJson(former, records)) return undefined;
   // New `specs` would make every reader compute again what follows from them.
   const isSame = before && equalJson(quotaInEffect(before), quotaInEffect(quota));
   return isSame ? { ...table, quotaOf } : withSpec({ ...table, quotaOf }, path);

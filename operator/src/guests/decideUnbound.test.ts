@@ -29,7 +29,7 @@ test.each<Row>([
   { when: 'it has another scheduler', phase: 'admitted', shape: { spec: { schedulerName: 'volcano' } }, kind: 'leaveNode' },
   { when: 'it has been refused for 29 s', seconds: 29, kind: 'keep' },
   { when: 'it has been refused for 30 s', seconds: 30, kind: 'leaveNode' },
-  { when: 'a blocking Pod fills its node', seconds: 30, hasStandIn: true, kind: 'keep' },
+  { when: 'a blocking Pod fills its node', seconds: 30, hasBlockingPod: true, kind: 'keep' },
   { when: "kube-scheduler's victim is stopping", hasRoom: false, pods: [guestPod('other', 'ready'), VICTIM], kind: 'keep' },
   { when: 'that victim is stuck', hasRoom: false, pods: [VICTIM], seconds: 60, kind: 'waitAgain' },
   { when: 'its capacity is gone', hasRoom: false, pods: [guestPod('other', 'leaving')], isLimited: true, kind: 'waitAgain' },
@@ -40,6 +40,6 @@ test.each<Row>([
 ])('if $when, the step is $kind', ({ phase = 'unschedulable', shape, isLimited = false, seconds = 0, kind, ...node }) => {
   const pod = guestPod('a', phase, { createdMs: 5_000, annotations: { [ANNOTATION.agent]: 'node-1' }, ...shape });
   const nowMs = 5_000 + seconds * 1000;
-  const facts = { node: () => ({ pods: [], hasStandIn: false, hasRoom: true, ...node }), isLimited: () => isLimited, nowMs };
+  const facts = { node: () => ({ pods: [], hasBlockingPod: false, hasRoom: true, ...node }), isLimited: () => isLimited, nowMs };
   expect(decideUnbound(pod, facts)).toEqual(kind === 'keep' ? { kind, untilMs: nowMs + 2_000 } : kind && { kind });
 });

@@ -11,8 +11,8 @@ import { isIrreplaceable, isSchedulersVictim } from './rules/nominations.ts';
 /** The state of the node on which an admitted Pod is charged. */
 export interface NodeFacts {
   readonly pods: readonly Pod[];
-  /** True if a stand-in makes the node look fuller to kube-scheduler than it will be. */
-  readonly hasStandIn: boolean;
+  /** True if a blocking Pod makes the node look fuller to kube-scheduler than it will be. */
+  readonly hasBlockingPod: boolean;
   /** False if the node is gone or closed to the Pod, or other Pods have taken the room. */
   readonly hasRoom: boolean;
 }
@@ -44,14 +44,14 @@ export function decideUnbound(pod: GuestPod, facts: UnboundFacts): UnboundStep |
     return undefined;
   if (hasOtherScheduler(pod)) return { kind: 'leaveNode' };
   if (!isUnschedulable(pod)) return undefined;
-  const { pods, hasStandIn, hasRoom } = facts.node();
+  const { pods, hasBlockingPod, hasRoom } = facts.node();
   const keep = { kind: 'keep', untilMs: nowMs + CHECK_MS } as const;
   if (pods.some((other) => isSchedulersVictim(other) && !isStuckTerminating(other, nowMs)))
     return keep;
   // kube-scheduler may bind a waiting Pod above a limit, and only an eviction could undo that.
   if (!hasRoom)
     return { kind: isIrreplaceable(pod) && facts.isLimited() ? 'leaveNode' : 'waitAgain' };
-  if (hasStandIn || nowMs < (pod.guest.admittedAtMs ?? 0) + BIND_PATIENCE_MS) return keep;
+  if (hasBlockingPod || nowMs < (pod.guest.admittedAtMs ?? 0) + BIND_PATIENCE_MS) return keep;
   // Mezzo does not know the obstacle, so it would only choose the same node or victims again.
   return { kind: 'leaveNode' };
 }

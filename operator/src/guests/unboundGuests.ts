@@ -12,10 +12,10 @@ import { seenNodeOf } from '../placement/gather/seenCluster.ts';
 import { nodeFaultFor } from '../placement/podRules/placementRules.ts';
 import { seenPodOf } from '../placement/seenPod.ts';
 import { tryEach } from '../runtime/tryEach.ts';
+import { BLOCKING_PODS } from '../scheduler/blockingPods/blockingPods.ts';
+import { needsClaims } from '../scheduler/blockingPods/decideBlockingPods.ts';
 import type { Holds } from '../scheduler/holds/holds.ts';
 import { takesKeptRoom } from '../scheduler/holds/takesKeptRoom.ts';
-import { needsClaims } from '../scheduler/standIns/decideStandIns.ts';
-import { STAND_INS } from '../scheduler/standIns/standIns.ts';
 import { nominate, versionOf } from '../tasks/handOver.ts';
 import type { Launcher } from '../tasks/launcher.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
@@ -129,10 +129,10 @@ export class UnboundGuests {
     const { world, holds } = this.#options;
     const name = taskViewOf(pod).agent;
     const node = world.nodes.get({ name });
-    if (node === undefined) return { pods: [], hasStandIn: false, hasRoom: false };
+    if (node === undefined) return { pods: [], hasBlockingPod: false, hasRoom: false };
     return {
       pods: world.pods.byIndex('node', name),
-      hasStandIn: world.pods.byIndex(STAND_INS, name).length > 0,
+      hasBlockingPod: world.pods.byIndex(BLOCKING_PODS, name).length > 0,
       hasRoom:
         nodeFaultFor(seenPodOf(pod).placement, seenNodeOf(node)) === undefined &&
         !takesKeptRoom(world, holds.allRequests(), taskViewOf(pod)) &&

@@ -17,11 +17,11 @@ import { agentsInMaintenance } from '../platform/maintenance/windows.ts';
 import type { Controller } from '../runtime/controller.ts';
 import type { StatusPace } from '../runtime/statusPace.ts';
 import type { StatusQuestions } from '../runtime/statusQuestions.ts';
+import type { BlockingPods } from '../scheduler/blockingPods/blockingPods.ts';
 import type { Holds } from '../scheduler/holds/holds.ts';
 import type { PreemptionController } from '../scheduler/passes/preemptionController.ts';
 import type { PlaceholderController } from '../scheduler/placeholders/placeholderController.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
-import type { StandIns } from '../scheduler/standIns/standIns.ts';
 import { ownerTermsIn, type Workloads } from '../scheduler/workload.ts';
 import type { Launcher } from '../tasks/launcher.ts';
 import { UnheededReports } from '../workloads/unheeded/unheededReports.ts';
@@ -44,7 +44,7 @@ interface Parts {
   readonly scheduler: WorkloadScheduler;
   readonly preemption: PreemptionController;
   readonly holds: Holds;
-  readonly standIns: StandIns;
+  readonly blockingPods: BlockingPods;
   readonly pace: StatusPace;
   readonly questions: StatusQuestions;
   readonly unplaced: UnplacedGuests;
@@ -60,7 +60,7 @@ export function guestControllers(
     scheduler,
     preemption,
     holds,
-    standIns,
+    blockingPods,
     unplaced,
     placeholders,
     pace,
@@ -93,7 +93,7 @@ export function guestControllers(
       holds,
       successors: holds.successors,
       inMaintenance,
-      protectHolds: standIns.protect,
+      protectHolds: blockingPods.protect,
       snapshot: () => allocation.snapshot(),
       coming,
       pace,

@@ -49,7 +49,7 @@ import { createPartSharing } from '../runtime/shareParts.ts';
 import { type Aside, SplitCache } from '../runtime/splitCache.ts';
 import { whereAllowed } from '../runtime/whereAllowed.ts';
 import { mezzoCaches, type World } from '../runtime/world.ts';
-import { STAND_INS, standInKeysOf } from '../scheduler/standIns/standIns.ts';
+import { BLOCKING_PODS, blockingPodKeysOf } from '../scheduler/blockingPods/blockingPods.ts';
 import { agentOfPod, WAITS_FOR_DEVICES, waitsForDevices } from '../tasks/agentOfPod.ts';
 import { withEarlierEnds } from '../tasks/endedFirst.ts';
 import { jobOfPod } from '../tasks/jobOfPod.ts';
@@ -359,7 +359,7 @@ export const POD_INDEXERS = {
   [WITH_PORTS]: (pod: Pod) => (mayHavePorts(pod) ? valuesOf(agentOfPod(pod)) : []),
   [TERMINATING]: (pod: Pod) => (pod.metadata.deletionTimestamp === undefined ? [] : [TERMINATING]),
   [UNSCHEDULABLE]: (pod: Pod) => (isUnschedulable(pod) ? [UNSCHEDULABLE] : []),
-  [STAND_INS]: standInKeysOf,
+  [BLOCKING_PODS]: blockingPodKeysOf,
   [WAITS_FOR_DEVICES]: (pod: Pod) => (waitsForDevices(pod) ? [WAITS_FOR_DEVICES] : []),
 };
 

@@ -6,8 +6,8 @@ import { hasLostRoom } from '../guests/unboundGuests.ts';
 import type { AllocationLoop } from '../offers/allocationLoop.ts';
 import { refusalByWindow } from '../platform/maintenance/windows.ts';
 import type { World } from '../runtime/world.ts';
+import type { BlockingPods } from '../scheduler/blockingPods/blockingPods.ts';
 import type { PlaceholderController } from '../scheduler/placeholders/placeholderController.ts';
-import type { StandIns } from '../scheduler/standIns/standIns.ts';
 import { createLauncher, type LauncherOptions, type LaunchQueue } from '../tasks/launcher.ts';
 import type { OperatorConfig } from './operatorConfig.ts';
 
@@ -22,14 +22,14 @@ interface Options extends Pick<LauncherOptions, 'kube' | 'clock' | 'log' | 'epoc
 interface Later {
   readonly loop: AllocationLoop;
   readonly placeholders?: PlaceholderController | undefined;
-  readonly standIns: StandIns;
+  readonly blockingPods: BlockingPods;
 }
 
 export function wireLauncher(options: Options, later: () => Later): LaunchQueue {
   const { world, kube, clock, log, metrics, config, epoch, signal } = options;
   const prepare = async (pod: Pod): Promise<Pod> => {
-    const { standIns, placeholders } = later();
-    await standIns.awaitHandover(pod);
+    const { blockingPods, placeholders } = later();
+    await blockingPods.awaitHandover(pod);
     await placeholders?.handOver(pod);
     return pod;
   };
@@ -47,10 +47,10 @@ export function wireLauncher(options: Options, later: () => Later): LaunchQueue 
     whyClosed: (pod) => refusalByWindow(world, pod, clock.nowMs()),
     whyOverLimit: (pod, inherits) => later().loop.state.limits.whyOverLimit(pod, inherits),
     prepare,
-    standIns: {
-      mustYield: (pod) => later().standIns.mustYield(pod),
-      mustBind: (pod) => later().standIns.mustBind(pod),
-      handOver: (pod) => later().standIns.handOver(pod),
+    blockingPods: {
+      mustYield: (pod) => later().blockingPods.mustYield(pod),
+      mustBind: (pod) => later().blockingPods.mustBind(pod),
+      handOver: (pod) => later().blockingPods.handOver(pod),
     },
   });
 }

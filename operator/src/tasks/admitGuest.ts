@@ -25,16 +25,16 @@ interface AdmitOptions {
   readonly cached: (pod: Pod) => Pod | undefined;
   readonly hasLostRoom?: ((placed: Pod) => boolean) | undefined;
   readonly whyClosed?: ((placed: Pod) => LaunchFailure | undefined) | undefined;
-  readonly standIns?: HandOver | undefined;
+  readonly blockingPods?: HandOver | undefined;
 }
 
-/** How a guest takes its room over from a stand-in. */
+/** How a guest takes its room over from a blocking Pod. */
 export interface HandOver {
   /** True if the Pod has lost its room while it waited for the hand-over, and would take that of another. */
   mustYield(placed: Pod): boolean;
   /** True if only a binding by Mezzo is sure to bring the room to the Pod. */
   mustBind(placed: Pod): boolean;
-  /** Called once kube-scheduler counts the Pod on its node, so that the stand-in can go. */
+  /** Called once kube-scheduler counts the Pod on its node, so that the blocking Pod can go. */
   handOver(placed: Pod): Promise<void>;
 }
 
@@ -63,7 +63,7 @@ export async function admitGuest(
   placed: Pod,
   places: FairSemaphore,
 ): Promise<Outcome> {
-  const { kube, clock, signal, observe, cached, standIns } = options;
+  const { kube, clock, signal, observe, cached, blockingPods } = options;
   const agent = agentOfPod(placed);
   let isInDoubt = false;
   async function tryOnce(isRetry: boolean): Promise<Outcome> {
@@ -73,7 +73,7 @@ export async function admitGuest(
     if (pod.guest?.isWaiting !== true) return 'admitted';
     if (hasAdmissionGate(placed) && !hasAdmissionGate(pod)) return CHANGED;
     if (!isAsPlaced(pod, placed)) return CHANGED;
-    if (!isRetry && standIns?.mustYield(placed)) return ROOM_LOST;
+    if (!isRetry && blockingPods?.mustYield(placed)) return ROOM_LOST;
     const closure = options.whyClosed?.(placed);
     if (!isRetry && closure) return closure;
     if (isRetry && hasAdmissionGate(pod) && (closure || options.hasLostRoom?.(placed))) {
@@ -83,7 +83,7 @@ export async function admitGuest(
     }
     // A Pod without a gate would count twice if it got its node before it is recorded.
     if (hasAdmissionGate(pod)) await record(await nominateAgent(pod));
-    else if (agent && standIns?.mustBind(placed)) await bindAgent(await record(pod), agent);
+    else if (agent && blockingPods?.mustBind(placed)) await bindAgent(await record(pod), agent);
     else await nominateAgent(await record(pod));
     return 'admitted';
   }
@@ -95,11 +95,11 @@ export async function admitGuest(
       await nominateAgent(pod);
       return;
     }
-    await standIns?.handOver(placed);
+    await blockingPods?.handOver(placed);
   }
   async function nominateAgent(pod: Pod): Promise<Pod> {
     const nominated = await nominate(kube, pod, agent === NO_AGENT ? undefined : agent);
-    await standIns?.handOver(placed);
+    await blockingPods?.handOver(placed);
     return nominated;
   }
   const record = (pod: Pod): Promise<Pod> =>

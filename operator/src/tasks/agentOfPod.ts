@@ -1,7 +1,7 @@
+import { isBlockingPod } from '../../../common/model/blockingPod.ts';
 import { ADMISSION_GATE } from '../../../common/model/guest.ts';
 import { type AgentId, agentId } from '../../../common/model/ids.ts';
 import { AGENT_GATE, ANNOTATION } from '../../../common/model/labels.ts';
-import { isStandIn } from '../../../common/model/standIn.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { ownerOf } from './jobOfPod.ts';
 
@@ -10,10 +10,10 @@ import { ownerOf } from './jobOfPod.ts';
  * is charged to the agent that Mezzo chose, and any other Pod to the node that kube-scheduler
  * nominated. Mezzo's tasks have a nominated node too, but Mezzo's choice takes precedence, so each
  * Pod counts once. A waiting Pod of a DaemonSet is charged to its node. Any other waiting guest is
- * charged nowhere, and neither is a stand-in, whose hold counts.
+ * charged nowhere, and neither is a blocking Pod, whose hold counts.
  */
 export const agentOfPod = (pod: Pod): string | undefined =>
-  pod.guest?.isWaiting || isStandIn(pod)
+  pod.guest?.isWaiting || isBlockingPod(pod)
     ? pod.awaitedNode
     : pod.spec.nodeName || chosenAgentOf(pod) || pod.status?.nominatedNodeName || pod.awaitedNode;
 

@@ -109,7 +109,7 @@ export interface LauncherOptions {
   readonly retentionMs: number;
   /** Called when a guest was admitted, with the time since its launch. */
   readonly onAdmitted?: (tookMs: number) => void;
-  readonly standIns?: HandOver | undefined;
+  readonly blockingPods?: HandOver | undefined;
   /** Returns the Pod to create or admit, once it may start. The ledger counts it meanwhile. */
   readonly prepare?: ((pod: Pod) => Promise<Pod>) | undefined;
 }

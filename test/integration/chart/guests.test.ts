@@ -4,9 +4,9 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { loadAll } from 'js-yaml';
 import { type RunningServer, startServer } from '../../../common/http/server.ts';
 import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
+import { BLOCKING_POD_GATE } from '../../../common/model/blockingPod.ts';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { keyOf } from '../../../common/model/keys.ts';
-import { STAND_IN_GATE } from '../../../common/model/standIn.ts';
 import { BATCH_JOBS, EVENTS, LEASES, NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
@@ -151,7 +151,7 @@ const PODS_BY_STATE = {
   untracked: { metadata: { annotations: { [UNTRACKED]: 'now' } }, spec: { nodeName: 'node-1' } },
   system: { namespace: 'kube-extra', spec: { schedulingGates: [OURS, THEIRS] } },
   pending: {},
-  standIn: { namespace: SYSTEM, spec: { schedulingGates: [{ name: STAND_IN_GATE }] } },
+  blockingPod: { namespace: SYSTEM, spec: { schedulingGates: [{ name: BLOCKING_POD_GATE }] } },
   own: { namespace: SYSTEM, metadata: RECORD, spec: { schedulingGates: [OURS, THEIRS] } },
 } as const satisfies Record<string, PodParts>;
 type State = keyof typeof PODS_BY_STATE;
@@ -277,8 +277,8 @@ describe('the admission policies', () => {
     ['pins but does not release', 'gated', 'only remove the gate', { spec: PIN }],
     ['releases and adds a preference to', 'gated', 'only remove the gate', releaseWith(PREFER)],
     ['marks as admitted', 'pending', 'only record', { metadata: RECORD }],
-    ['nominates', 'standIn', ALLOWED, NOMINATE],
-    ['ungates', 'standIn', 'only task Pods', { spec: { schedulingGates: null } }],
+    ['nominates', 'blockingPod', ALLOWED, NOMINATE],
+    ['ungates', 'blockingPod', 'only task Pods', { spec: { schedulingGates: null } }],
   ])('the operator %s a Pod (%s): %s', patchesOf(OPERATOR));
 
   test.each<Row>([
@@ -356,7 +356,7 @@ describe('the admission policies', () => {
     ['admits', 'gated', 'the watchdog may only', RELEASE],
     ['nominates', 'gated', 'the watchdog may only', NOMINATE],
     ['labels', 'counted', 'only record', label('a', 'b')],
-    ['nominates', 'standIn', 'may not admit Pods', NOMINATE],
+    ['nominates', 'blockingPod', 'may not admit Pods', NOMINATE],
   ])('the watchdog %s a Pod (%s): %s', patchesOf(WATCHDOG));
 
   test.each<Row>([
@@ -510,7 +510,7 @@ describe('without an operator', () => {
   });
 
   test("the watchdog's account frees the room that a stand-in keeps", async () => {
-    const pod = await patch(await create(PODS_BY_STATE.standIn), NOMINATE);
+    const pod = await patch(await create(PODS_BY_STATE.blockingPod), NOMINATE);
     const api = await clientAs('mezzo-watchdog');
     await ungatePods({ api, clock, log }, { namespaces: [SYSTEM], cause: 'No operator leads' });
     await api.close();

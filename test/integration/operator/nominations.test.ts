@@ -9,7 +9,7 @@ import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { podTemplate } from './kubeScheduler/workloads.ts';
 import { eventually, NAMESPACE, OperatorCluster, template } from './operatorCluster.ts';
 
-// Tests what stand-ins assume of kube-scheduler, on one node of 2 CPUs.
+// Tests what blocking Pods assume of kube-scheduler, on one node of 2 CPUs.
 // design/managed-pods.md has the assumptions.
 
 const NODE = 'mezzo-fake-1';

@@ -29,7 +29,7 @@ async function fullCluster(outsiders = 3, stopSeconds = 0) {
 }
 
 const ALL_REPLACED = { old: 0, replaced: 6, outsiders: 0 };
-const isOfStandIn = (what: string): boolean => what.includes('stand-in-');
+const isOfBlockingPod = (what: string): boolean => what.includes('stand-in-');
 
 test.each([
   { what: 'a restart', edits: [{ update: { restart: 'now' } }] },
@@ -47,7 +47,8 @@ test('an update keeps the room of Pods that need more than a minute to stop', as
 test('an update keeps its room although the first writes of stand-ins are lost', async () => {
   const { world, edit } = await fullCluster();
   let calls = 0;
-  world.network.faultOf = (what) => (isOfStandIn(what) && calls++ < 6 ? 'requestLost' : undefined);
+  world.network.faultOf = (what) =>
+    isOfBlockingPod(what) && calls++ < 6 ? 'requestLost' : undefined;
   expect(await edit(NEW_IMAGE)).toEqual(ALL_REPLACED);
 });
 
@@ -57,16 +58,16 @@ test.each(['forbidden', 'unavailable'] as const)(
     const { world, edit } = await fullCluster();
     world.scheduler.isPaused = true;
     world.admitPods((object) => {
-      if (isOfStandIn(object.metadata.name)) throw kubeError(code, 'not here');
+      if (isOfBlockingPod(object.metadata.name)) throw kubeError(code, 'not here');
       return object;
     });
     expect(await edit(NEW_IMAGE)).toEqual(ALL_REPLACED);
-    expect(world.network.writes.some(isOfStandIn)).toBe(true);
+    expect(world.network.writes.some(isOfBlockingPod)).toBe(true);
   },
 );
 
 test('an update writes no stand-in while no Pod waits for kube-scheduler', async () => {
   const { world, edit } = await fullCluster(0);
   expect(await edit(NEW_IMAGE)).toEqual(ALL_REPLACED);
-  expect(world.network.writes.filter(isOfStandIn)).toEqual([]);
+  expect(world.network.writes.filter(isOfBlockingPod)).toEqual([]);
 });

@@ -122,7 +122,7 @@ export function isGuestAdmission({ object, previous }: Commit['change']): boolea
   return (isGated(before) && !isUnplaced(after)) || (isChosen && !isMezzo(after));
 }
 
-export const isStandIn = ({ spec }: Pod): boolean =>
+export const isBlockingPod = ({ spec }: Pod): boolean =>
   spec.schedulingGates?.some(({ name }) => name === 'mezzo.dev/stand-in') === true;
 
 export const hasOtherScheduler = ({ spec }: Pod): boolean =>

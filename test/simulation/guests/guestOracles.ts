@@ -18,6 +18,7 @@ import type { Finding } from '../untidy/finding.ts';
 import {
   eventsAbout,
   hasOtherScheduler,
+  isBlockingPod,
   isEvicted,
   isExempt,
   isGated,
@@ -26,7 +27,6 @@ import {
   isOfNode,
   isProtectedDatabase,
   isRepeated,
-  isStandIn,
   isTracked,
   isUnplaced,
   JOB_TRACKING,
@@ -219,7 +219,7 @@ export function watchGuestWrites(books: Books, report: (finding: Finding) => voi
     if (ref.plural === EVENTS.plural) judgeEvent(books, change.object, by).forEach(report);
     const [after, before] = [change.object as Pod, change.previous as Pod | undefined];
     if (ref.plural !== PODS.plural || !before || isMezzo(after)) return;
-    if (isPlaceholder(after) || isStandIn(after)) return;
+    if (isPlaceholder(after) || isBlockingPod(after)) return;
     const stops =
       change.type === 'deleted' ||
       after.metadata.deletionTimestamp !== before.metadata.deletionTimestamp;
@@ -250,7 +250,7 @@ export function judgeGuests(api: FakeApiServer): readonly Finding[] {
       .filter(({ status }) => status?.nominatedNodeName)
       .map(about('release', 'a gated Pod stays nominated')),
     ...pods
-      .filter((pod) => isStandIn(pod) && !kept.includes(pod.status?.nominatedNodeName ?? ''))
+      .filter((pod) => isBlockingPod(pod) && !kept.includes(pod.status?.nominatedNodeName ?? ''))
       .map(about('release', 'a stand-in outlasts its hold')),
     ...pods
       .filter(({ metadata }) => !metadata.deletionTimestamp && metadata.annotations?.[UNTRACKED])

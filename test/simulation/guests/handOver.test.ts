@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { DaemonSet, Deployment, StatefulSet } from './controllers.ts';
-import { isStandIn, wasAdmitted } from './guestFacts.ts';
+import { isBlockingPod, wasAdmitted } from './guestFacts.ts';
 import { guestTemplate } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
@@ -29,7 +29,7 @@ test('a database that is deleted twice in a row does not wait for its namesake',
   const stage = await contested();
   await recreate(stage);
   await recreate(stage);
-  expect(stage.world.pods.filter(isStandIn)).toEqual([]);
+  expect(stage.world.pods.filter(isBlockingPod)).toEqual([]);
 });
 
 test.each([0, 50, 300])(
@@ -40,7 +40,7 @@ test.each([0, 50, 300])(
     stage.world.network.delayMs = delayMs;
     await stage.world.pass(3);
     await recreate(stage, 10);
-    expect(stage.world.pods.filter(isStandIn)).toEqual([]);
+    expect(stage.world.pods.filter(isBlockingPod)).toEqual([]);
   },
 );
 
@@ -53,7 +53,7 @@ test.each(
   world.network.delayMs = delayMs;
   db.rollOut(guestTemplate('db', plan));
   await world.until(() => db.created === 4 && db.running.length === 2, 60);
-  expect(world.pods.filter(isStandIn)).toEqual([]);
+  expect(world.pods.filter(isBlockingPod)).toEqual([]);
 });
 
 test('two Pods do not wait for each other when their node loses room', async () => {
@@ -67,7 +67,7 @@ test('two Pods do not wait for each other when their node loses room', async () 
   await world.pass(3);
   world.run(DaemonSet, 'plain/logs', 1, { cpus: 2, podSpec: { nodeName: 'node-1' } });
   world.scheduler.isPaused = false;
-  await world.until(() => !world.pods.some(isStandIn), 60);
+  await world.until(() => !world.pods.some(isBlockingPod), 60);
   await world.until(() => app.running.length > 0, 60);
 });
 

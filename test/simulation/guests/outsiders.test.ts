@@ -11,7 +11,7 @@ import { kubeError } from '../../support/fakeApi/errors.ts';
 import { makeVolume } from '../../support/pretendScheduler.ts';
 import { placeOf } from '../podFacts.ts';
 import { BatchJob, Buildbot, DaemonSet, Deployment, StatefulSet } from './controllers.ts';
-import { isStandIn, wasAdmitted } from './guestFacts.ts';
+import { isBlockingPod, wasAdmitted } from './guestFacts.ts';
 import { type GuestPlan, onHost } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
@@ -26,7 +26,7 @@ const sharing = (...nodes: number[]): Promise<GuestWorld> =>
     roles: { team: { sharing: AT_ONCE }, 'team/a': {}, 'team/b': {} },
   });
 
-const standIns = (world: GuestWorld) => world.pods.filter(isStandIn);
+const blockingPods = (world: GuestWorld) => world.pods.filter(isBlockingPod);
 const counts = (...owners: readonly { running: readonly unknown[] }[]) =>
   owners.map(({ running }) => running.length);
 
@@ -44,7 +44,7 @@ describe('beside a backlog outside Mezzo', () => {
     const second = world.run(Deployment, 'team-b/second', 6);
     await world.pass(60);
     expect(counts(first, second, backlog)).toEqual([3, 3, 0]);
-    expect([first.created, standIns(world)]).toEqual([9, []]);
+    expect([first.created, blockingPods(world)]).toEqual([9, []]);
   });
 
   test('the room of victims reaches a task, although the operator is killed', async () => {
@@ -55,7 +55,7 @@ describe('beside a backlog outside Mezzo', () => {
     world.startOperator();
     await world.until(() => world.runningTasks('api').length === 1, 60);
     await world.pass(5);
-    expect([counts(first, backlog), standIns(world)]).toEqual([[4, 0], []]);
+    expect([counts(first, backlog), blockingPods(world)]).toEqual([[4, 0], []]);
   });
 
   test('no Pod is tried while a stand-in duplicates another', async () => {
@@ -89,9 +89,9 @@ describe('beside a backlog outside Mezzo', () => {
     await world.killAfter(({ object }) => object.metadata.deletionTimestamp !== undefined);
     world.apply({ kind: 'delete', of: 'service', name: 'api' });
     await world.pass(40);
-    expect([backlog.running.length, standIns(world).length]).toEqual([0, 1]);
+    expect([backlog.running.length, blockingPods(world).length]).toEqual([0, 1]);
     world.startOperator();
-    await world.until(() => standIns(world).length === 0, 30);
+    await world.until(() => blockingPods(world).length === 0, 30);
   });
 
   test('preemption goes on in a cluster that refuses stand-ins', async () => {
@@ -102,7 +102,7 @@ describe('beside a backlog outside Mezzo', () => {
     });
     world.service('api', 'team/b', 1, { tier: 'production' });
     await world.until(() => first.created > 6);
-    expect(standIns(world)).toEqual([]);
+    expect(blockingPods(world)).toEqual([]);
   });
 });
 

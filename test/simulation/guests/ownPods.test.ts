@@ -60,14 +60,14 @@ test('while a node agent waits for the room of a stuck task, no stand-in comes a
   world.budget('batch/kept', { maxUnavailable: 0 });
   world.apply({ kind: 'restart', name: 'shop' });
   await world.pass(5);
-  const standIns = new Set<string | undefined>();
+  const blockingPods = new Set<string | undefined>();
   world.api.onCommit(({ change: { object } }) => {
-    if (object.metadata.name.startsWith('stand-in-')) standIns.add(object.metadata.uid);
+    if (object.metadata.name.startsWith('stand-in-')) blockingPods.add(object.metadata.uid);
   });
   const agent = runAgent(world, 'node-1');
   await world.pass(30);
   expect(agent.running).toEqual([]);
-  expect(standIns.size).toBeLessThanOrEqual(1);
+  expect(blockingPods.size).toBeLessThanOrEqual(1);
 });
 
 test('a replaced operator takes the room of its predecessor, and evicts nothing', async () => {

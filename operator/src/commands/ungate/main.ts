@@ -12,7 +12,7 @@ import { runWatchdog, ungateIfRemoved } from './watchdog.ts';
 
 async function run(flags: UngateFlags): Promise<number> {
   const { kubeconfig: path, afterSeconds, releaseNamespace } = flags;
-  // The stand-ins are in Mezzo's own namespace.
+  // The blocking Pods are in Mezzo's own namespace.
   const namespaces = flags.namespaces && [
     ...new Set([flags.namespaces, releaseNamespace ?? []].flat()),
   ];

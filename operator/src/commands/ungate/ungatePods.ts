@@ -1,7 +1,7 @@
 import { ADMITTED_RECORD } from '../../../../common/model/admittedRecord.ts';
+import { isBlockingPod } from '../../../../common/model/blockingPod.ts';
 import { ADMISSION_GATE } from '../../../../common/model/guest.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
-import { isStandIn } from '../../../../common/model/standIn.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { EVENTS, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -66,17 +66,17 @@ export async function ungatePods(
   for await (const pods of unboundPods(tools.api, options.namespaces)) {
     if ((await options.isStillWanted?.()) === false) return { ungated, failures };
     await inParallel(pods.filter(isGated), attempt);
-    await inParallel(pods.filter(isStandIn), (pod) => freeRoomOf(tools, pod));
+    await inParallel(pods.filter(isBlockingPod), (pod) => freeRoomOf(tools, pod));
   }
   if (conflicts === 0 || passesLeft === 1) return { ungated, failures };
   const rest = await ungatePods(tools, options, passesLeft - 1);
   return { ...rest, ungated: ungated + rest.ungated };
 }
 
-/** A stand-in without a nomination keeps no room. The next leader deletes it. */
-async function freeRoomOf({ api, log }: CommandTools, standIn: Pod): Promise<void> {
-  await clearNomination(api, standIn).catch((error: unknown) =>
-    log.warn('a blocking Pod still keeps capacity', { pod: podName(standIn), error }),
+/** A blocking Pod without a nomination keeps no room. The next leader deletes it. */
+async function freeRoomOf({ api, log }: CommandTools, blockingPod: Pod): Promise<void> {
+  await clearNomination(api, blockingPod).catch((error: unknown) =>
+    log.warn('a blocking Pod still keeps capacity', { pod: podName(blockingPod), error }),
   );
 }
 

@@ -33,7 +33,7 @@ interface Plan {
  * otherwise start in that room, and be evicted too.
  *
  * The plan may yet be refused, so such a hold does nothing but keep room and quota: it takes no
- * offered room, gets no stand-in, and leaves the instance's other hold as it is.
+ * offered room, gets no blocking Pod, and leaves the instance's other hold as it is.
  */
 export class AssumedHolds implements HoldSource {
   readonly #plans = new Set<Plan>();

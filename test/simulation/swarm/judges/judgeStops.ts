@@ -245,7 +245,7 @@ function judgeOutcome(
       tierOf(owner) !== 'production' &&
       hasLostToNewcomer(facts, gangNodes.get(owner.metadata.uid) ?? [], firstMs),
     'a budget protects another victim': message?.includes('cannot be evicted'),
-    // Only a Pod that kube-scheduler has refused brings a stand-in.
+    // Only a Pod that kube-scheduler has refused brings a blocking Pod.
     'a new Pod without a gate takes the room at once': facts.live.some(
       ({ firstNode, createdMs, placed }) =>
         placed &&

@@ -138,7 +138,7 @@ function excuseOf(facts: Facts, record: PodRecord): string | undefined {
 /** The operator writes to no foreign Pod, and stops no running Pod without a cause. */
 const judgeOtherStops: JudgeOf = (run) => {
   const [{ api, facts }, fail] = [run.stage, failureOf(run)];
-  /** The placeholders and stand-ins, which an operator has created. */
+  /** The placeholders and blocking Pods, which an operator has created. */
   const own = new Set<string | undefined>();
   // `safety/` judges preemptions, and all stops of guests.
   const isWanted = (record: PodRecord): boolean =>

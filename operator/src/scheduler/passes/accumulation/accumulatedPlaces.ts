@@ -60,12 +60,12 @@ export class AccumulatedPlaces {
   constructor(
     { forecast, handovers }: { readonly forecast: Forecast; readonly handovers: Handovers },
     accumulations: readonly Accumulation[],
-    standIn: (accumulation: Accumulation) => TaskGroup,
+    fallbackGroup: (accumulation: Accumulation) => TaskGroup,
   ) {
     this.#forecast = forecast;
     this.#handovers = handovers;
     this.accumulations = accumulations.map((accumulation) =>
-      this.#judge(accumulation, standIn(accumulation)),
+      this.#judge(accumulation, fallbackGroup(accumulation)),
     );
   }
 
@@ -122,7 +122,7 @@ export class AccumulatedPlaces {
     return taken;
   }
 
-  #judge(accumulation: Accumulation, standIn: TaskGroup): JudgedAccumulation {
+  #judge(accumulation: Accumulation, fallbackGroup: TaskGroup): JudgedAccumulation {
     const { workload, places: holds } = accumulation;
     const forecast = this.#forecast;
     const groups = new Map(workload.pending.map(({ task }) => [task.instance, task.group]));
@@ -144,7 +144,7 @@ export class AccumulatedPlaces {
     );
     const handovers = this.#handovers.copy();
     inRounds(
-      { ...standIn, ...(workload.gang && { gang: workload.gang }) },
+      { ...fallbackGroup, ...(workload.gang && { gang: workload.gang }) },
       [...holds.entries()],
       ([at, hold]) => {
         const [group, agent] = [groups.get(hold.instance), forecast.agents.get(hold.agent)];
@@ -173,7 +173,7 @@ export class AccumulatedPlaces {
     // work could not get the room by preemption, because these members have no Pod to evict yet.
     for (const task of idle) forecast.unplace(task);
     for (const group of new Set(groups.values())) forecast.forget(group);
-    const group = places[0]?.group ?? standIn;
+    const group = places[0]?.group ?? fallbackGroup;
     const { name: pool } = poolOf(holds[0] && forecast.agents.get(holds[0].agent));
     const short = places.filter(({ state, isIdle }) => state === 'short' || isIdle);
     const isForming = group.gang !== undefined && !hasStarted;

@@ -12,12 +12,12 @@ const MAX_PER_SECOND = 10;
 type Options = Pick<SchedulerTools, 'kube' | 'clock'>;
 
 /**
- * Changes each stand-in regularly. Before Kubernetes 1.37, a restarted kube-scheduler ignores the
- * nomination of a gated Pod until that Pod changes, and nothing reports the restart.
+ * Changes each blocking Pod regularly. Before Kubernetes 1.37, a restarted kube-scheduler ignores
+ * the nomination of a gated Pod until that Pod changes, and nothing reports the restart.
  */
 export class Renewals {
   readonly #options: Options;
-  /** When each stand-in is next due, by name. */
+  /** When each blocking Pod is next due, by name. */
   #dueMs = new Map<string, number>();
   #nextRoundMs = 0;
 
@@ -25,15 +25,18 @@ export class Renewals {
     this.#options = options;
   }
 
-  /** Renews the stand-ins that have been due for the longest. A failed write waits until it is due again. */
-  async renew(standIns: readonly Pod[]): Promise<void> {
+  /**
+   * Renews the blocking Pods that have been due for the longest. A failed write waits until it is
+   * due again.
+   */
+  async renew(blockingPods: readonly Pod[]): Promise<void> {
     const { kube, clock } = this.#options;
     const nowMs = clock.monotonicMs();
     if (nowMs < this.#nextRoundMs) return;
     this.#nextRoundMs = nowMs + 1_000;
     const dueMsOf = ({ metadata }: Pod) => this.#dueMs.get(metadata.name) ?? nowMs + RENEW_MS;
-    this.#dueMs = new Map(standIns.map((pod) => [pod.metadata.name, dueMsOf(pod)]));
-    const due = standIns
+    this.#dueMs = new Map(blockingPods.map((pod) => [pod.metadata.name, dueMsOf(pod)]));
+    const due = blockingPods
       .filter((pod) => dueMsOf(pod) <= nowMs)
       .sort((left, right) => dueMsOf(left) - dueMsOf(right));
     const status = { message: `Mezzo still reserved this capacity at ${isoTime(clock.nowMs())}` };

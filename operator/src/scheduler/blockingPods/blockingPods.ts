@@ -1,21 +1,21 @@
 /**
  * kube-scheduler knows nothing of holds, and gives free room to any pending Pod. But it keeps room
  * free for a Pod that is *nominated* for a node, even if that Pod has a gate. So while other Pods
- * wait for kube-scheduler, a hold gets a *stand-in*: a gated Pod of the hold's size that is
+ * wait for kube-scheduler, a hold gets a *blocking Pod*: a gated Pod of the hold's size that is
  * nominated for the hold's node. design/managed-pods.md has the reasons.
  *
- * 1. A preemption creates its stand-in before it evicts (`protect`), and an update before it
+ * 1. A preemption creates its blocking Pod before it evicts (`protect`), and an update before it
  *    deletes the old Pod (`protectSuccessor`).
- * 2. The victims end. Their room stays free, because kube-scheduler counts the stand-in there.
- * 3. The task's Pod is bound, or the guest is nominated. Then the stand-in is deleted.
+ * 2. The victims end. Their room stays free, because kube-scheduler counts the blocking Pod there.
+ * 3. The task's Pod is bound, or the guest is nominated. Then the blocking Pod is deleted.
  */
 
+import { isBlockingPod } from '../../../../common/model/blockingPod.ts';
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import { NO_AGENT } from '../../../../common/model/guest.ts';
 import type { PriorityClasses } from '../../../../common/model/job.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
 import { overlaps, resourcesOf, subtract } from '../../../../common/model/resources.ts';
-import { isStandIn } from '../../../../common/model/standIn.ts';
 import { sleep } from '../../../../common/ports/clock.ts';
 import { ignoring, isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
@@ -42,13 +42,13 @@ import type { Holds } from '../holds/holds.ts';
 import { takesKeptRoom } from '../holds/takesKeptRoom.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
 import {
-  decideStandIns,
+  type BlockingPodFacts,
+  type BlockingPodPlan,
+  buildBlockingPod,
+  decideBlockingPods,
   needsClaims,
-  type StandInFacts,
-  type StandInPlan,
-  standInPod,
   standsFor,
-} from './decideStandIns.ts';
+} from './decideBlockingPods.ts';
 import { Renewals } from './renewals.ts';
 
 interface Options extends Pick<SchedulerTools, 'world' | 'workloads' | 'kube' | 'clock' | 'log'> {
@@ -66,11 +66,11 @@ interface Options extends Pick<SchedulerTools, 'world' | 'workloads' | 'kube' | 
   };
 }
 
-/** Names the Pod index that lists each stand-in under its nominated node, and under `ALL`. */
-export const STAND_INS = 'standIns';
+/** Names the Pod index that lists each blocking Pod under its nominated node, and under `ALL`. */
+export const BLOCKING_PODS = 'standIns';
 const ALL = '*';
-export const standInKeysOf = (pod: Pod): readonly string[] =>
-  isStandIn(pod) ? [ALL, pod.status?.nominatedNodeName ?? []].flat() : [];
+export const blockingPodKeysOf = (pod: Pod): readonly string[] =>
+  isBlockingPod(pod) ? [ALL, pod.status?.nominatedNodeName ?? []].flat() : [];
 
 /** The holds are read at this interval, because no event reports that one has begun or ended. */
 const CHECK_MS = 1_000;
@@ -79,12 +79,12 @@ const RETRY_MS = 10_000;
 const POLL_MS = 50;
 const RETRIES_MS = 1_000;
 /**
- * The Pods of a node take over from their stand-ins one at a time (see `awaitHandover`). Each Pod waits
- * at most this long for the previous Pod to be bound. The time exceeds the longest back-off of
- * kube-scheduler.
+ * The Pods of a node take over from their blocking Pods one at a time (see `awaitHandover`). Each
+ * Pod waits at most this long for the previous Pod to be bound. The time exceeds the longest
+ * back-off of kube-scheduler.
  */
 const MAX_HANDOVER_MS = 12_000;
-/** The stop of a task waits at most this long for the stand-in of its successor. */
+/** The stop of a task waits at most this long for the blocking Pod of its successor. */
 const MAX_PROTECT_MS = 4_000;
 /** How long the further Pods of a controller are expected to miss their nominated nodes too. */
 const STRAY_MS = 600_000;
@@ -92,23 +92,26 @@ const MAX_STRAYS = 100;
 const MAX_NODES = 10_000;
 const CONCURRENT_WRITES = 8;
 
-export class StandIns implements Controller, HandOver {
+export class BlockingPods implements Controller, HandOver {
   readonly name = 'standIn';
   readonly watches: readonly Watch[];
   readonly #options: Options;
   readonly #renewals: Renewals;
-  /** For each node, the Pod that was last allowed to take over from its stand-in (`awaitHandover`). */
+  /**
+   * For each node, the Pod that was last allowed to take over from its blocking Pod
+   * (`awaitHandover`).
+   */
   readonly #lastHandovers: ExpiringCache<Pod>;
   /** For each controller, the last *stray*: a Pod that was bound to another node than Mezzo chose. */
   readonly #strays: ExpiringCache<Pod>;
-  /** The placed guests that have met a stand-in on their node. */
+  /** The placed guests that have met a blocking Pod on their node. */
   readonly #contested = new WeakSet<Pod>();
   /** From the last run of `#pass` that has ended. */
-  #awaited: StandInPlan['awaited'] = new Map();
+  #awaited: BlockingPodPlan['awaited'] = new Map();
   #running: Promise<unknown> = Promise.resolve();
   /** The queued run of `#pass`. All calls of `#sync` share this run until it begins. */
   #next: Promise<void> | undefined;
-  /** After the API server refuses a stand-in, none is created before this monotonic time. */
+  /** After the API server refuses a blocking Pod, none is created before this monotonic time. */
   #retryAtMs = 0;
 
   constructor(options: Options) {
@@ -130,7 +133,7 @@ export class StandIns implements Controller, HandOver {
     ];
   }
 
-  /** True if no Pod waits for kube-scheduler or has strayed lately, and no stand-in exists. */
+  /** True if no Pod waits for kube-scheduler or has strayed lately, and no blocking Pod exists. */
   get isIdle(): boolean {
     return this.#rivals().length + this.#existing().length === 0;
   }
@@ -144,18 +147,18 @@ export class StandIns implements Controller, HandOver {
   }
 
   /**
-   * Resolves once the holds on these agents have the stand-ins that they need.
-   * Errors: a failed write throws, unless the API server refused the stand-in. Preemption must
-   * still work in a cluster that forbids stand-ins.
+   * Resolves once the holds on these agents have the blocking Pods that they need.
+   * Errors: a failed write throws, unless the API server refused the blocking Pod. Preemption must
+   * still work in a cluster that forbids blocking Pods.
    */
   readonly protect = async (...agents: readonly string[]): Promise<void> => {
-    const missing = this.isIdle ? [] : decideStandIns(this.#gather()).missing;
+    const missing = this.isIdle ? [] : decideBlockingPods(this.#gather()).missing;
     if (missing.some(({ agent }) => agents.includes(agent))) await this.#sync();
   };
 
   /**
    * Like `protect`, for the hold that the kill reason on a replaced Pod has begun. It retries failed
-   * writes until `MAX_PROTECT_MS` and never throws, so that stand-ins cannot block an update.
+   * writes until `MAX_PROTECT_MS` and never throws, so that blocking Pods cannot block an update.
    */
   readonly protectSuccessor = async (pod: Pod): Promise<void> => {
     if (!isReplaced(pod) || this.isIdle) return;
@@ -178,7 +181,7 @@ export class StandIns implements Controller, HandOver {
     wait.abort();
   };
 
-  /** Creates and deletes stand-ins so that they match the current holds. */
+  /** Creates and deletes blocking Pods so that they match the current holds. */
   #sync(): Promise<void> {
     if (this.#next !== undefined) return this.#next;
     const next = this.#running.then(() => {
@@ -191,23 +194,25 @@ export class StandIns implements Controller, HandOver {
   }
 
   /**
-   * Resolves once a placed Pod may take over from its stand-in. The Pods of a node go one by one.
+   * Resolves once a placed Pod may take over from its blocking Pod. The Pods of a node go one by
+   * one.
    *
-   * kube-scheduler can count the room of another hold twice: once for the stand-in, and once for
-   * the hold's victims or its new Pod. The node then looks too full. If kube-scheduler tries to
+   * kube-scheduler can count the room of another hold twice: once for the blocking Pod, and once
+   * for the hold's victims or its new Pod. The node then looks too full. If kube-scheduler tries to
    * place `pod` at that moment, it removes the Pod's nomination. So the Pod waits, but not for long
-   * if all stand-ins belong to Pods that wait in the same way: the node has then really lost room.
+   * if all blocking Pods belong to Pods that wait in the same way: the node has then really lost
+   * room.
    */
   async awaitHandover(pod: Pod): Promise<void> {
     const { world, clock, signal } = this.#options;
     if (hasNode(pod) || this.isIdle) return;
-    // The current run of `#pass` may still be creating the Pod's stand-in.
+    // The current run of `#pass` may still be creating the Pod's blocking Pod.
     await this.#running;
     const task = taskViewOf(pod);
     const pause = (ms: number) => sleep(clock, ms, signal).catch(() => undefined);
-    const isContested = () => world.pods.byIndex(STAND_INS, task.agent).length > 0;
+    const isContested = () => world.pods.byIndex(BLOCKING_PODS, task.agent).length > 0;
     if (isContested() && pod.guest !== undefined) this.#contested.add(pod);
-    if (isContested() && this.#standInOf(task) === undefined)
+    if (isContested() && this.#blockingPodOf(task) === undefined)
       await this.#sync().catch(() => undefined);
     let stalledMs = 0;
     while (isContested() && !signal.aborted) {
@@ -235,27 +240,30 @@ export class StandIns implements Controller, HandOver {
 
   /**
    * True if Mezzo itself must bind this guest, which has no gate. kube-scheduler may try to place
-   * such a guest at any time. If the guest's stand-in still exists then, kube-scheduler removes the
-   * guest's nomination, and another Pod gets the room.
+   * such a guest at any time. If the guest's blocking Pod still exists then, kube-scheduler removes
+   * the guest's nomination, and another Pod gets the room.
    */
   mustBind(pod: Pod): boolean {
     const task = taskViewOf(pod);
     const node = this.#options.world.nodes.get({ name: task.agent });
-    return node !== undefined && this.#standInOf(task) !== undefined && !needsClaims(pod, node);
+    return node !== undefined && this.#blockingPodOf(task) !== undefined && !needsClaims(pod, node);
   }
 
   /**
-   * Deletes the stand-in of a Pod that has been nominated or bound. Until the stand-in is gone,
-   * kube-scheduler counts the Pod's room twice.
+   * Deletes the blocking Pod of a Pod that has been nominated or bound. Until the blocking Pod is
+   * gone, kube-scheduler counts the Pod's room twice.
    */
   async handOver(pod: Pod): Promise<void> {
-    const own = this.#standInOf(taskViewOf(pod));
+    const own = this.#blockingPodOf(taskViewOf(pod));
     if (own !== undefined) await withdraw(this.#options.kube, own);
   }
 
-  /** Returns the stand-in from which the task takes over. It may have been made for another hold. */
-  #standInOf(task: TaskView): Pod | undefined {
-    const here = this.#options.world.pods.byIndex(STAND_INS, task.agent);
+  /**
+   * Returns the blocking Pod from which the task takes over. It may have been made for another
+   * hold.
+   */
+  #blockingPodOf(task: TaskView): Pod | undefined {
+    const here = this.#options.world.pods.byIndex(BLOCKING_PODS, task.agent);
     const key = holdKeyOf(task);
     const uid = this.#awaited.get(key)?.metadata.uid;
     return (
@@ -264,7 +272,7 @@ export class StandIns implements Controller, HandOver {
   }
 
   #areAllAwaited(agent: string): boolean {
-    const here = this.#options.world.pods.byIndex(STAND_INS, agent);
+    const here = this.#options.world.pods.byIndex(BLOCKING_PODS, agent);
     const awaited = [...this.#awaited.values()];
     return here.every(({ metadata }) => awaited.some((pod) => pod.metadata.uid === metadata.uid));
   }
@@ -287,8 +295,8 @@ export class StandIns implements Controller, HandOver {
 
   #looksFull(task: TaskView): boolean {
     const { pods, nodes } = this.#options.world;
-    const own = this.#standInOf(task);
-    const others = pods.byIndex(STAND_INS, task.agent).filter((pod) => pod !== own);
+    const own = this.#blockingPodOf(task);
+    const others = pods.byIndex(BLOCKING_PODS, task.agent).filter((pod) => pod !== own);
     const node = others.length === 0 ? undefined : nodes.get({ name: task.agent });
     if (node === undefined) return false;
     const counted = [
@@ -302,9 +310,9 @@ export class StandIns implements Controller, HandOver {
   async #pass(): Promise<void> {
     const { kube, clock, log } = this.#options;
     if (this.isIdle) return;
-    const { missing, awaited, surplus } = decideStandIns(this.#gather());
+    const { missing, awaited, surplus } = decideBlockingPods(this.#gather());
     const due = clock.monotonicMs() < this.#retryAtMs ? [] : missing;
-    // Create before deleting, so that a hold whose size or owner changes always has a stand-in.
+    // Create before deleting, so that a hold whose size or owner changes always has a blocking Pod.
     const steps = [
       () => tryEach(due, (request) => this.#create(request), CONCURRENT_WRITES),
       () => tryEach(surplus, (pod) => withdraw(kube, pod), CONCURRENT_WRITES),
@@ -325,7 +333,7 @@ export class StandIns implements Controller, HandOver {
       });
   }
 
-  #gather(): StandInFacts {
+  #gather(): BlockingPodFacts {
     const { world, holds, allocation, coming } = this.#options;
     const requests = allocation.unspent(holds.allRequests());
     const rivals = requests.length === 0 ? [] : this.#rivals();
@@ -350,11 +358,11 @@ export class StandIns implements Controller, HandOver {
     const { world, kube, settings } = this.#options;
     const { namespace, identity: name } = settings;
     const uid = world.pods.get({ namespace, name })?.metadata.uid;
-    // The operator's Pod owns the stand-ins, so Kubernetes deletes them with that Pod, even when
-    // Mezzo is rolled back or uninstalled.
+    // The operator's Pod owns the blocking Pods, so Kubernetes deletes them with that Pod, even
+    // when Mezzo is rolled back or uninstalled.
     const owner = uid === undefined ? undefined : { apiVersion: 'v1', kind: 'Pod', name, uid };
     const priorityClassName = this.#priorityClassOf(request);
-    const pod = standInPod(request, { ...settings, priorityClassName, owner });
+    const pod = buildBlockingPod(request, { ...settings, priorityClassName, owner });
     const created =
       world.pods.get(pod.metadata) ??
       (await kube.create<Pod>(PODS, pod).catch((error: unknown) => {
@@ -383,7 +391,7 @@ export class StandIns implements Controller, HandOver {
   #existing(): readonly Pod[] {
     const { world, settings } = this.#options;
     return world.pods
-      .byIndex(STAND_INS, ALL)
+      .byIndex(BLOCKING_PODS, ALL)
       .filter(({ metadata }) => metadata.namespace === settings.namespace);
   }
 }

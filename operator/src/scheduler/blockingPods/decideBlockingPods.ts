@@ -1,6 +1,6 @@
+import { BLOCKING_POD_FOR, BLOCKING_POD_GATE } from '../../../../common/model/blockingPod.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import { fits, isEmpty, type Resources } from '../../../../common/model/resources.ts';
-import { STAND_IN_FOR, STAND_IN_GATE } from '../../../../common/model/standIn.ts';
 import type { OwnerReference } from '../../../../common/ports/kubeApi.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
@@ -18,7 +18,7 @@ import { hasClaims } from '../../tasks/hasClaims.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 
-export interface StandInFacts {
+export interface BlockingPodFacts {
   /** The hold requests whose instance has no task yet. */
   readonly requests: readonly HoldRequest[];
   /**
@@ -27,7 +27,7 @@ export interface StandInFacts {
    */
   readonly rivals: readonly Pod[];
   readonly nodeOf: (agent: string) => (SeenNode & { readonly capacity: Resources }) | undefined;
-  /** The stand-ins that exist. */
+  /** The blocking Pods that exist. */
   readonly existing: readonly Pod[];
   /**
    * Returns the `holdKey` of each Pod that is *arriving* on the agent. An arriving Pod is being
@@ -36,36 +36,43 @@ export interface StandInFacts {
   readonly arrivingOn: (agent: string) => readonly string[];
 }
 
-export interface StandInPlan {
-  /** The hold requests whose stand-in does not exist yet, or is not yet nominated for a node. */
+export interface BlockingPodPlan {
+  /**
+   * The hold requests whose blocking Pod does not exist yet, or is not yet nominated for a node.
+   */
   readonly missing: readonly HoldRequest[];
-  /** The stand-ins that stay only until an arriving Pod takes over, by the `holdKey` of that Pod. */
+  /**
+   * The blocking Pods that stay only until an arriving Pod takes over, by the `holdKey` of that
+   * Pod.
+   */
   readonly awaited: ReadonlyMap<string, Pod>;
   readonly surplus: readonly Pod[];
 }
 
-/** Maximum number of stand-ins. Further holds get a stand-in only when earlier holds end. */
-const MAX_STAND_INS = 1_000;
+/**
+ * Maximum number of blocking Pods. Further holds get a blocking Pod only when earlier holds end.
+ */
+const MAX_BLOCKING_PODS = 1_000;
 
 const sizeOf = ({ needs, resources }: HoldRequest): Resources => needs ?? resources;
 
-/** The name depends only on the hold, so a new leader recognizes an existing stand-in. */
+/** The name depends only on the hold, so a new leader recognizes an existing blocking Pod. */
 const nameOf = (request: HoldRequest): string =>
   `stand-in-${shortHash(JSON.stringify([holdKey(request), request.agent, sizeOf(request)]), 12)}`;
 
 /**
  * True if the hold is *firm*: it gives up its room only to meet a role's guarantee, or never. Only
- * firm holds get a stand-in. The other holds accumulate room, keep room next to a volume, or are
- * only assumed. No task was stopped for them, and some may last for hours.
+ * firm holds get a blocking Pod. The other holds accumulate room, keep room next to a volume, or
+ * are only assumed. No task was stopped for them, and some may last for hours.
  */
 const isFirm = (hold: HoldRequest): boolean =>
   !isAssumed(hold) && ['nothing', 'guarantees'].includes(hold.purpose.yieldsTo);
 
 /**
- * Decides which stand-ins to create and to delete. A hold needs a stand-in if `isFirm` accepts the
- * hold and one of `facts.rivals` could run on its node.
+ * Decides which blocking Pods to create and to delete. A hold needs a blocking Pod if `isFirm`
+ * accepts the hold and one of `facts.rivals` could run on its node.
  */
-export function decideStandIns(facts: StandInFacts): StandInPlan {
+export function decideBlockingPods(facts: BlockingPodFacts): BlockingPodPlan {
   const { requests, rivals, nodeOf, existing, arrivingOn } = facts;
   const isContested = (agent: string): boolean => {
     const node = nodeOf(agent);
@@ -80,7 +87,7 @@ export function decideStandIns(facts: StandInFacts): StandInPlan {
   const wanted = new Map(
     [...Map.groupBy(firm, ({ agent }) => agent)]
       .flatMap(([agent, here]) => (isContested(agent) ? here : []))
-      .slice(0, MAX_STAND_INS)
+      .slice(0, MAX_BLOCKING_PODS)
       .map((request) => [nameOf(request), request]),
   );
   const nominated = new Set(
@@ -100,22 +107,27 @@ export function decideStandIns(facts: StandInFacts): StandInPlan {
   };
 }
 
-export const standsFor = ({ metadata }: Pod): string => metadata.annotations?.[STAND_IN_FOR] ?? '';
+export const standsFor = ({ metadata }: Pod): string =>
+  metadata.annotations?.[BLOCKING_POD_FOR] ?? '';
 
 /**
- * The ways in which a stand-in's key may match that of an arriving Pod, best first. A vacancy that
- * moves to another PodSet keeps only its number. The room of a hold that has ended goes to any Pod.
+ * The ways in which a blocking Pod's key may match that of an arriving Pod, best first. A vacancy
+ * that moves to another PodSet keeps only its number. The room of a hold that has ended goes to any
+ * Pod.
  */
-const MATCHES: readonly ((standIn: string, arriving: string) => boolean)[] = [
-  (standIn, arriving) => standIn === arriving,
-  (standIn, arriving) => standIn.split('#')[1] === arriving.split('#')[1],
+const MATCHES: readonly ((blockingPod: string, arriving: string) => boolean)[] = [
+  (blockingPod, arriving) => blockingPod === arriving,
+  (blockingPod, arriving) => blockingPod.split('#')[1] === arriving.split('#')[1],
   () => true,
 ];
 
-/** Gives each arriving Pod at most one of the stand-ins. */
-function pairUp(standIns: readonly Pod[], arriving: readonly string[]): ReadonlyMap<string, Pod> {
+/** Gives each arriving Pod at most one of the blocking Pods. */
+function pairUp(
+  blockingPods: readonly Pod[],
+  arriving: readonly string[],
+): ReadonlyMap<string, Pod> {
   const pairs = new Map<string, Pod>();
-  const free = [...standIns];
+  const free = [...blockingPods];
   for (const matches of MATCHES)
     for (const key of arriving) {
       const at = pairs.has(key) ? -1 : free.findIndex((pod) => matches(standsFor(pod), key));
@@ -131,16 +143,16 @@ function pairUp(standIns: readonly Pod[], arriving: readonly string[]): Readonly
 export const needsClaims = (pod: Pod, node: Node): boolean =>
   hasClaims(pod) || !fits(podRequests(pod), advertisedCapacity(node));
 
-export interface StandInSettings {
+export interface BlockingPodSettings {
   readonly namespace: string;
   /** The image is never pulled, but a cluster's admission policies may check its name. */
   readonly image: string;
-  /** kube-scheduler keeps a stand-in's room free only from Pods of equal or lower priority. */
+  /** kube-scheduler keeps a blocking Pod's room free only from Pods of equal or lower priority. */
   readonly priorityClassName: string | undefined;
   readonly owner: OwnerReference | undefined;
 }
 
-export function standInPod(request: HoldRequest, settings: StandInSettings): Pod {
+export function buildBlockingPod(request: HoldRequest, settings: BlockingPodSettings): Pod {
   const { namespace, image, priorityClassName, owner } = settings;
   const resources = containerResources(sizeOf(request), {});
   return {
@@ -149,13 +161,13 @@ export function standInPod(request: HoldRequest, settings: StandInSettings): Pod
     metadata: {
       name: nameOf(request),
       namespace,
-      annotations: { [STAND_IN_FOR]: holdKey(request) },
+      annotations: { [BLOCKING_POD_FOR]: holdKey(request) },
       ...(owner && { ownerReferences: [owner] }),
     },
     spec: {
       ...RESTRICTED_POD,
       ...(priorityClassName && { priorityClassName }),
-      schedulingGates: [{ name: STAND_IN_GATE }],
+      schedulingGates: [{ name: BLOCKING_POD_GATE }],
       containers: [{ name: 'stand-in', image, resources, securityContext: RESTRICTED_CONTAINER }],
     },
   };

@@ -1,16 +1,16 @@
 import { expect, test } from '@jest/globals';
+import { BLOCKING_POD_GATE } from '../../../../common/model/blockingPod.ts';
 import { agentId, rolePath } from '../../../../common/model/ids.ts';
-import { STAND_IN_GATE } from '../../../../common/model/standIn.ts';
 import { guestPod } from '../../../../test/support/guestPod.ts';
 import { holdKey, PURPOSES } from '../../capacity/hold.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import {
-  decideStandIns,
+  type BlockingPodFacts,
+  buildBlockingPod,
+  decideBlockingPods,
   needsClaims,
-  type StandInFacts,
-  standInPod,
   standsFor,
-} from './decideStandIns.ts';
+} from './decideBlockingPods.ts';
 
 const hold = (jobKey: string, instance: number, more: Partial<HoldRequest> = {}): HoldRequest => ({
   purpose: PURPOSES.preemption,
@@ -29,7 +29,7 @@ const SETTINGS = {
   owner: undefined,
 };
 const nominated = (request: HoldRequest) => ({
-  ...standInPod(request, SETTINGS),
+  ...buildBlockingPod(request, SETTINGS),
   status: { nominatedNodeName: 'A' },
 });
 const [A, B] = [hold('a', 1), hold('b', 2)];
@@ -39,14 +39,14 @@ const arriving = (...keys: string[]) => ({
 });
 
 // biome-ignore format: a table
-test.each<Partial<StandInFacts> & { when: string; plan: string }>([
+test.each<Partial<BlockingPodFacts> & { when: string; plan: string }>([
   { when: 'a rival could take held capacity', plan: 'create a#1' },
   { when: 'only some holds are firm', requests: [hold('a', 1, { purpose: PURPOSES.successor }), hold('b', 2, { purpose: PURPOSES.assumed }), hold('c', 3, { purpose: PURPOSES.accumulated })], plan: 'create a#1' },
   { when: 'a hold is empty', requests: [hold('a', 1, { resources: {} }), hold('b', 2, { resources: {}, needs: { cpus: 1 } })], plan: 'create b#2' },
   { when: 'no rival could run there', rivals: [guestPod('r', 'admitted', { cpus: 3 }), guestPod('s', 'admitted', { spec: { nodeSelector: { a: 'b' } } })], plan: '' },
   { when: 'the node is gone', nodeOf: () => undefined, existing: [nominated(A)], plan: 'delete a#1' },
   { when: 'the stand-in exists', existing: [nominated(A)], plan: '' },
-  { when: 'it is not nominated yet', existing: [standInPod(A, SETTINGS)], plan: 'create a#1' },
+  { when: 'it is not nominated yet', existing: [buildBlockingPod(A, SETTINGS)], plan: 'create a#1' },
   { when: 'the hold has grown', existing: [nominated(hold('a', 1, { resources: { cpus: 1 } }))], plan: 'create a#1, delete a#1' },
   { when: 'its Pod is arriving', ...BOTH, ...arriving('b#2'), plan: 'b#2 awaits b#2, delete a#1' },
   { when: 'another stand-in has the same number', requests: [], existing: [nominated(hold('a', 2)), nominated(B)], ...arriving('b#2'), plan: 'b#2 awaits b#2, delete a#2' },
@@ -55,14 +55,14 @@ test.each<Partial<StandInFacts> & { when: string; plan: string }>([
 ])('if $when: $plan', ({ plan, ...facts }) => {
   const nodeOf = (name: string) => ({ name, labels: {}, taints: [], capacity: { cpus: 2000 } });
   const rivals = [guestPod('large', 'admitted', { cpus: 3 }), guestPod('r', 'admitted')];
-  const { missing, awaited, surplus } = decideStandIns({ requests: [A], rivals, nodeOf, existing: [], ...arriving(), ...facts });
+  const { missing, awaited, surplus } = decideBlockingPods({ requests: [A], rivals, nodeOf, existing: [], ...arriving(), ...facts });
   const steps = [...missing.map((each) => `create ${holdKey(each)}`), ...Array.from(awaited, ([key, pod]) => `${standsFor(pod)} awaits ${key}`), ...surplus.map((pod) => `delete ${standsFor(pod)}`)];
   expect(steps.join(', ')).toBe(plan);
 });
 
 test('a stand-in has the size of its hold, and a gate that keeps it from running', () => {
   const owner = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'mezzo', uid: 'u' };
-  expect(standInPod(A, { ...SETTINGS, priorityClassName: 'high', owner })).toMatchObject({
+  expect(buildBlockingPod(A, { ...SETTINGS, priorityClassName: 'high', owner })).toMatchObject({
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: {
@@ -72,7 +72,7 @@ test('a stand-in has the size of its hold, and a gate that keeps it from running
     },
     spec: {
       priorityClassName: 'high',
-      schedulingGates: [{ name: STAND_IN_GATE }],
+      schedulingGates: [{ name: BLOCKING_POD_GATE }],
       containers: [{ name: 'stand-in', image: 'pause', resources: { requests: { cpu: '1' } } }],
     },
   });
