@@ -9,12 +9,12 @@ import { GANG_ROWS } from './gangRows.ts';
 import { MOVE_ROWS } from './moveRows.ts';
 import { OWNER_ROWS } from './ownerRows.ts';
 import { PACKING_ROWS } from './packingRows.ts';
-import { PAST_USE_ROWS } from './pastUseRows.ts';
 import { POOL_ROWS } from './poolRows.ts';
 import { PREEMPTION_ROWS } from './preemptionRows.ts';
 import { QUEUE_ROWS } from './queueRows.ts';
 import { SHARE_ROWS } from './shareRows.ts';
 import { STUCK_ROWS } from './stuckRows.ts';
+import { USAGE_HISTORY_ROWS } from './usageHistoryRows.ts';
 import { USER_ROWS } from './userRows.ts';
 
 const ROWS = [
@@ -22,7 +22,7 @@ const ROWS = [
   ...MOVE_ROWS,
   ...BROKEN_NODE_ROWS,
   ...SHARE_ROWS,
-  ...PAST_USE_ROWS,
+  ...USAGE_HISTORY_ROWS,
   ...QUEUE_ROWS,
   ...USER_ROWS,
   ...PACKING_ROWS,

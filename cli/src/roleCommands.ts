@@ -130,8 +130,8 @@ function deviceTable(
   return rows.length === 0 ? [] : [formatTable(columns, rows, style)];
 }
 
-/** Returns a table of past use, or nothing if no level has a half-life. */
-function pastUseTable(roles: readonly RoleObject[], style?: TableStyle): readonly string[] {
+/** Returns a table of usage history, or nothing if no level has a half-life. */
+function usageHistoryTable(roles: readonly RoleObject[], style?: TableStyle): readonly string[] {
   const rows = roles
     .flatMap(({ spec, status }) => (status?.pastUse ?? []).map((row) => ({ ...spec, ...row })))
     .sort((left, right) => left.name.localeCompare(right.name));
@@ -247,7 +247,7 @@ export const ROLE_COMMANDS: readonly CommandEntry[] = [
         details: () => [
           ...rolePoolTable(tree.objects, all, style),
           ...deviceTable(tree.objects, all, style),
-          ...pastUseTable(tree.objects, style),
+          ...usageHistoryTable(tree.objects, style),
           ...unlisted.map(unlimitedNote),
         ],
       };

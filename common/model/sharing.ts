@@ -9,7 +9,7 @@ export interface Sharing {
   readonly afterMs: number;
   /** How long a task runs before it can be reclaimed. */
   readonly minRunMs: number;
-  /** If set, past use lowers a child's weight, and use of this age counts half. */
+  /** If set, usage history lowers a child's weight, and use of this age counts half. */
   readonly halfLifeMs?: number;
 }
 

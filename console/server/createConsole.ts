@@ -16,11 +16,11 @@ import { kubeHandler } from './api/kubeRoute.ts';
 import { logsHandler } from './api/logsRoute.ts';
 import { offerReasonsHandler } from './api/offerReasonsRoute.ts';
 import { overviewHandler } from './api/overviewRoute.ts';
-import { pastUseHandler } from './api/pastUseRoute.ts';
 import { sessionRoutes } from './api/sessionRoutes.ts';
 import { tableHandlers } from './api/tableRoutes.ts';
 import { taskHandler } from './api/taskRoute.ts';
 import { taskUsageHandler } from './api/taskUsageRoute.ts';
+import { usageHistoryHandler } from './api/usageHistoryRoute.ts';
 import { usageHandler } from './api/usageRoute.ts';
 import { wasteHandler } from './api/wasteRoute.ts';
 import { whatIfHandler } from './api/whatIfRoute.ts';
@@ -127,7 +127,7 @@ function apiOf(context: ApiContext): Router {
     '/task-usage': taskUsageHandler(context),
     '/usage': usageHandler(context),
     '/waste': wasteHandler(context),
-    '/past-use': pastUseHandler(context),
+    '/past-use': usageHistoryHandler(context),
     '/why-no-offers': offerReasonsHandler(context),
   };
   for (const [path, handler] of Object.entries(handlers)) router.get(path, person(handler));

@@ -25,7 +25,7 @@ import { taskViewOf } from '../../operator/src/tasks/taskView.ts';
 import { createMetrics } from '../../operator/src/views/metrics.ts';
 import { seededIds } from '../seededIds.ts';
 
-export { PAST_USE_MAP } from '../../operator/src/platform/pastUse/levelRecords.ts';
+export { USAGE_HISTORY_MAP } from '../../operator/src/platform/usageHistory/levelRecords.ts';
 export { CHECKED_MAP } from '../../operator/src/runtime/leaderNote.ts';
 export { createPartSharing } from '../../operator/src/runtime/shareParts.ts';
 export { MAX_SAFE_MS } from '../../operator/src/sharing/contest.ts';

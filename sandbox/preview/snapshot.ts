@@ -10,7 +10,7 @@ import {
   createPartSharing,
   gangKindsOf,
   type OperatorConfig,
-  PAST_USE_MAP,
+  USAGE_HISTORY_MAP,
 } from './copiedOperator.ts';
 
 /** The objects of a cluster by kind. They are frozen, so that two copies can share them. */
@@ -31,7 +31,7 @@ const WHOLE_KINDS: readonly ResourceRef[] = [
 export async function takeSnapshot(list: PreviewRequest['list'], config: OperatorConfig) {
   const { namespace } = config;
   const reads: readonly (readonly [ResourceRef, Parameters<typeof list>[2]?])[] = [
-    [kube.CONFIG_MAPS, { namespace, fieldSelector: `metadata.name=${PAST_USE_MAP}` }],
+    [kube.CONFIG_MAPS, { namespace, fieldSelector: `metadata.name=${USAGE_HISTORY_MAP}` }],
     [kube.CONFIG_MAPS, { namespace, fieldSelector: `metadata.name=${CHECKED_MAP}` }],
     [kube.CONTROLLER_REVISIONS, { labelSelector: LABEL.jobUid }],
     ...[...gangKindsOf(config), ...WHOLE_KINDS].map((ref) => [ref] as const),

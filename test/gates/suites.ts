@@ -19,7 +19,7 @@ const ONE_FOR_EACH_FEATURE = `
   keptPods limitUnderReclaim notifications pendingCause perAgentRuns placement podTemplates processes
   reservedAboveLimit runsOnDemand shareViews spread stages taskLife updateVerdicts
   guests/counting guests/preemption guests/runTimes guests/blockingPods guests/wholeGangs
-  pastUse/pastUse pools/jobs pools/placeholders training/parts`;
+  usageHistory/usageHistory pools/jobs pools/placeholders training/parts`;
 
 /** The first row that matches a test file's path gives its suite. All other files are `short`. */
 const SUITE_BY_PATH: readonly (readonly [RegExp, Suite])[] = [

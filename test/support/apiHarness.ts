@@ -160,7 +160,7 @@ export class ApiHarness {
         frameworks: () => new Map(),
         frameworkAccesses: () =>
           new Map([['waiting', { ref: FRAMEWORKS, namespace: 'apps', owner: 'alice' }]]),
-        pastUse: () => ({ pools: [] }),
+        usageHistory: () => ({ pools: [] }),
         why: () => Promise.resolve([]),
         whyNoOffers: (framework) =>
           framework === 'waiting'

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { HALF_LIFE_SECONDS } from '../../model/pastUse.ts';
 import { DEFAULT_SHARING, RECLAIM_POLICIES } from '../../model/sharing.ts';
+import { HALF_LIFE_SECONDS } from '../../model/usageHistory.ts';
 import { ResourceAmounts } from './amounts.ts';
 import { bornUnobserved, StatusBase, Tier } from './common.ts';
 import {

@@ -43,7 +43,10 @@ interface ReportingRow {
 interface RoleRow extends FeedSums, VersionedRow {
   readonly role: string;
   readonly weight: number;
-  /** The lowest factor by which past use multiplies the weight in a pool. Absent without a half-life. */
+  /**
+   * The lowest factor by which usage history multiplies the weight in a pool. Absent without a
+   * half-life.
+   */
   readonly factor?: number | undefined;
   readonly guaranteed: Resources;
   /** The limits of the role's own Quota. A limit of 0 forbids the resource. */

@@ -1,5 +1,5 @@
 import { memoize } from '../../../common/model/memo.ts';
-import type { PastShare } from '../../../common/model/pastUse.ts';
+import type { PastShare } from '../../../common/model/usageHistory.ts';
 import { specsByPath } from './quotaCheck.ts';
 import type { RoleSpec } from './types.ts';
 
@@ -12,8 +12,9 @@ export const writtenWeightMilli = (roles: readonly RoleSpec[], path: string): nu
   specsByPath(roles).get(path)?.weightMilli ?? 1000;
 
 /**
- * Returns a path's past use, if its level has a half-life. Default: in the pool of `rolesIn`. What
- * spans pools, such as a parent's limit, is divided by the lowest factor where the path has demand.
+ * Returns a path's usage history, if its level has a half-life. Default: in the pool of `rolesIn`.
+ * What spans pools, such as a parent's limit, is divided by the lowest factor where the path has
+ * demand.
  */
 export function pastShareOf(
   roles: readonly RoleSpec[],
@@ -28,7 +29,7 @@ export function pastShareOf(
   )[0];
 }
 
-/** Returns a path's past use in each pool where its level has any. */
+/** Returns a path's usage history in each pool where its level has any. */
 export const pastSharesOf = (roles: readonly RoleSpec[], path: string) =>
   [...(indexOf(roles).past?.byPool ?? [])].flatMap(([pool, shares]) => {
     const share = shares.get(path);

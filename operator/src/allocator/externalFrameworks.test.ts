@@ -4,7 +4,10 @@ import { IncrementalAllocator } from './incrementalAllocator.ts';
 
 const EXTERNAL = frameworkId('external');
 
-/** Returns the offer of one agent to a framework with two roles, of which only `a` has past use. */
+/**
+ * Returns the offer of one agent to a framework with two roles, of which only `a` has usage
+ * history.
+ */
 function offerTo(id: typeof EXTERNAL, mode: 'mezzo' | 'mesos' = 'mezzo') {
   const allocator = new IncrementalAllocator({ mode, minAllocatable: [], fairnessExclude: [] });
   const agent = {
@@ -26,7 +29,7 @@ function offerTo(id: typeof EXTERNAL, mode: 'mezzo' | 'mesos' = 'mezzo') {
     capabilities: { revocable: false, gpu: true },
   });
   const use = { average: (path: string) => ({ cpus: path === 'a' ? 1 : 0 }) };
-  allocator.setPastUse({ subtrees: use, roles: use });
+  allocator.setUsageHistory({ subtrees: use, roles: use });
   const run = allocator.begin({ nowMs: 0, seed: 1 });
   run.step(100);
   return run.take()[0];

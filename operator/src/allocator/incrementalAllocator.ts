@@ -18,8 +18,8 @@ import {
   putAgent,
 } from './engine/enterAgent.ts';
 import { dropFramework, enterFilter, putFramework } from './engine/enterFramework.ts';
-import { enterPastUse } from './engine/enterPastUse.ts';
 import { admitRole, dropRole, putRole } from './engine/enterRole.ts';
+import { enterUsageHistory } from './engine/enterUsageHistory.ts';
 import { LoanBook } from './engine/loanBook.ts';
 import { engineOptionsOf } from './engine/options.ts';
 import type { QuotaColumns } from './engine/quotaColumns.ts';
@@ -245,11 +245,11 @@ export class IncrementalAllocator {
     this.#core.ledger.promises.set(entries);
   }
 
-  /** Replaces the past use, which orders roles with equal shares. Mode `mesos` ignores it. */
-  setPastUse(use: AverageUse): void {
+  /** Replaces the usage history, which orders roles with equal shares. Mode `mesos` ignores it. */
+  setUsageHistory(use: AverageUse): void {
     this.#assertNotRunning();
     if (this.#core.options.mode === 'mezzo')
-      enterPastUse(this.#core.ledger, use, this.#specs ?? []);
+      enterUsageHistory(this.#core.ledger, use, this.#specs ?? []);
   }
 
   setFramework(framework: AllocatorFramework): void {

@@ -8,7 +8,10 @@ const rolesByPool = memoize(
   (_roles: readonly RoleSpec[]) => new Map<string, readonly RoleSpec[]>(),
 );
 
-/** Returns the roles as if the pool were a cluster of its own: with its quotas and past use only. */
+/**
+ * Returns the roles as if the pool were a cluster of its own: with its quotas and usage history
+ * only.
+ */
 export const rolesIn = (roles: readonly RoleSpec[], pool: string): readonly RoleSpec[] =>
   entryOf(rolesByPool(roles), pool, () =>
     roles.map(({ pools, tierLimits: _ofCluster, ...role }) => {

@@ -2,11 +2,11 @@ import type { DeviceFaults } from '../../../common/model/devicePause.ts';
 import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import type { Tier } from '../../../common/model/job.ts';
 import type { RoleConstraints } from '../../../common/model/offerConstraints.ts';
-import type { PastShares } from '../../../common/model/pastUse.ts';
 import type { Pool } from '../../../common/model/pools.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Sharing } from '../../../common/model/sharing.ts';
 import type { Taint, Toleration } from '../../../common/model/taints.ts';
+import type { PastShares } from '../../../common/model/usageHistory.ts';
 
 /** Capacity of one agent set aside for one role (and its sub-roles). */
 export interface AgentReservation {
@@ -107,7 +107,9 @@ export interface RoleSpec {
   readonly topLevelSharing?: Sharing;
   /** Set while a silent framework asks for offers in the role. No task starts in its unused guarantee. */
   readonly isUnlent?: boolean;
-  /** The past use of all paths, which the default role carries too. Read it with `pastShareOf`. */
+  /**
+   * The usage history of all paths, which the default role carries too. Read it with `pastShareOf`.
+   */
   readonly past?: { readonly byPool: PastShares; readonly pool?: string };
 }
 

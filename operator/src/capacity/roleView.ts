@@ -1,6 +1,6 @@
-import type { PastShare } from '../../../common/model/pastUse.ts';
 import type { PoolShare } from '../../../common/model/poolShare.ts';
 import type { Resources } from '../../../common/model/resources.ts';
+import type { PastShare } from '../../../common/model/usageHistory.ts';
 import type { Sums } from './sums.ts';
 
 /**

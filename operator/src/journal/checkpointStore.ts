@@ -2,7 +2,7 @@ import type { JournalEntry } from '../../../common/ports/journal.ts';
 import { isKubeError, type KubeApi, type KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { CONFIG_MAPS } from '../../../common/schema/kubeKinds.ts';
-import { PAST_USE_MAP } from '../platform/pastUse/levelRecords.ts';
+import { USAGE_HISTORY_MAP } from '../platform/usageHistory/levelRecords.ts';
 import { type Checkpoint, packCheckpoint, unpackCheckpoint } from './checkpoint.ts';
 
 interface Options {
@@ -10,8 +10,8 @@ interface Options {
   readonly kube: Pick<KubeApi, 'get' | 'patch'>;
   readonly log: Logger;
   readonly namespace: string;
-  /** The room that past use needs in the ConfigMap. */
-  readonly pastUseBytes: () => number;
+  /** The room that usage history needs in the ConfigMap. */
+  readonly usageHistoryBytes: () => number;
 }
 
 /** A ConfigMap holds 1 MiB. */
@@ -21,7 +21,7 @@ type SavedMap = KubeObject & { readonly binaryData?: { readonly journal?: string
 
 /**
  * Keeps the checkpoint in Kubernetes, which is there when the journal is not. It shares the
- * ConfigMap of past use under its own field manager.
+ * ConfigMap of usage history under its own field manager.
  */
 export class CheckpointStore {
   readonly #options: Options;
@@ -35,7 +35,7 @@ export class CheckpointStore {
   /** Returns undefined if there is no checkpoint. Rejects if the API server does not answer. */
   async read(): Promise<Checkpoint | undefined> {
     const { kube, log, namespace } = this.#options;
-    const key = { name: PAST_USE_MAP, namespace };
+    const key = { name: USAGE_HISTORY_MAP, namespace };
     const map = await kube.get<SavedMap>(CONFIG_MAPS, key).catch((error: unknown) => {
       if (isKubeError(error, 'notFound', 'forbidden')) return undefined;
       throw error;
@@ -52,9 +52,9 @@ export class CheckpointStore {
   /** Replaces the checkpoint, and returns whether all usage fit. An idle cluster makes no request. */
   async save(checkpoint: Checkpoint): Promise<boolean> {
     if (this.#isEmpty && checkpoint.entries.length === 0) return true;
-    const { kube, namespace, pastUseBytes } = this.#options;
-    const { text, entries } = packCheckpoint(checkpoint, MAP_BYTES - pastUseBytes());
-    const metadata = { name: PAST_USE_MAP, namespace };
+    const { kube, namespace, usageHistoryBytes } = this.#options;
+    const { text, entries } = packCheckpoint(checkpoint, MAP_BYTES - usageHistoryBytes());
+    const metadata = { name: USAGE_HISTORY_MAP, namespace };
     const map = { apiVersion: 'v1', kind: CONFIG_MAPS.kind, metadata };
     const applied = { ...map, binaryData: { journal: text } };
     this.#isEmpty = false;

@@ -37,7 +37,7 @@ interface JournalInputs {
   readonly lease: LeaderElection;
   /** Writes only while this process leads. */
   readonly kube: KubeApi;
-  readonly pastUseBytes: () => number;
+  readonly usageHistoryBytes: () => number;
 }
 
 /** Creates the operator's journal recorder; undefined if no journal is configured. */

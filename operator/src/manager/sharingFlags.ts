@@ -1,5 +1,5 @@
-import { HALF_LIFE_SECONDS } from '../../../common/model/pastUse.ts';
 import { DEFAULT_SHARING, RECLAIM_POLICIES } from '../../../common/model/sharing.ts';
+import { HALF_LIFE_SECONDS } from '../../../common/model/usageHistory.ts';
 import { integer, oneOf, SWITCH } from '../../../common/system/flagTypes.ts';
 
 const DAY = 86_400;

@@ -38,7 +38,7 @@ export interface ViewedParts {
     | 'audit'
     | 'frameworks'
     | 'preemption'
-    | 'pastUse'
+    | 'usageHistory'
     | 'workloads'
     | 'questions'
   >;
@@ -88,7 +88,7 @@ export function createViews(parts: ViewedParts): Views {
     podScope: (key) => podScope(watches.world, key),
     frameworks: () => liveFrameworks(watches.world),
     frameworkAccesses: () => frameworkAccesses(watches.world),
-    pastUse: (role) => parts.controllers.pastUse.view(role),
+    usageHistory: (role) => parts.controllers.usageHistory.view(role),
     why: (question) => presentReports(parts, question),
     whyNoOffers: (id) =>
       explainFramework({ ...parts.controllers, world: watches.world, clock }, frameworkId(id)),

@@ -15,11 +15,11 @@ import type {
   RoleSpec,
 } from '../allocator/types.ts';
 import type { HoldTarget } from '../capacity/hold.ts';
-import type { PastUse } from '../capacity/pastUse.ts';
 import { slotsLeft } from '../capacity/podSlots.ts';
 import type { QuotaLedger } from '../capacity/quotaLedger.ts';
 import { type AgentFigures, type GatheredSnapshot, openHoldsNow } from '../capacity/snapshot.ts';
 import { taskTableOf } from '../capacity/taskTable.ts';
+import type { UsageHistory } from '../capacity/usageHistory.ts';
 import { CachedCluster } from '../placement/gather/seenCluster.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import type { AgentCache } from './agents/agentCache.ts';
@@ -173,8 +173,8 @@ export class AllocationState {
   }
 
   /** The average use of each role in each pool, and what each job holds and has held recently. */
-  pastUse(): PastUse {
-    return this.#parts.pastUse;
+  usageHistory(): UsageHistory {
+    return this.#parts.usageHistory;
   }
 
   /** The plan of the last cycle; undefined before the first. */

@@ -3,9 +3,9 @@ import { memoize, memoizePair } from '../../../common/model/memo.ts';
 import { withUnlent } from '../allocator/keptGuarantees.ts';
 import type { AllocatorFramework, RoleSpec } from '../allocator/types.ts';
 import { isUsable } from '../capacity/hold.ts';
-import { PastUse } from '../capacity/pastUse.ts';
 import { gatherRoleTable, withTopLevelSharing } from '../capacity/roleTable.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
+import { UsageHistory } from '../capacity/usageHistory.ts';
 import { isSpecChange } from '../runtime/controller.ts';
 import { AgentCache } from './agents/agentCache.ts';
 import { SnapshotCache } from './agents/snapshotCache.ts';
@@ -38,7 +38,7 @@ export class CycleParts {
   readonly agentCache: AgentCache;
   readonly suspensions: Suspensions;
   readonly holdWatch: HoldWatch;
-  readonly pastUse: PastUse;
+  readonly usageHistory: UsageHistory;
   readonly updater: LedgerUpdater;
   readonly divided: DividedAgents;
   scheduler: OwnScheduler | undefined;
@@ -86,13 +86,13 @@ export class CycleParts {
     });
     this.holdWatch = new HoldWatch(world.pods);
     this.#snapshots = new SnapshotCache(this.agentCache, () => this.promises.promises());
-    this.pastUse = new PastUse(clock, world);
+    this.usageHistory = new UsageHistory(clock, world);
     this.updater = new LedgerUpdater({
       agentCache: this.agentCache,
       holdWatch: this.holdWatch,
       allocate: options.allocate,
       specs: () => this.roles(),
-      pastUse: this.pastUse,
+      usageHistory: this.usageHistory,
       framework: (id) => this.#member(id),
       connected,
     });
@@ -103,7 +103,7 @@ export class CycleParts {
   roles(): readonly RoleSpec[] {
     const specs = this.#roles(gatherRoleTable(this.options.world).specs);
     const silentRoles = this.options.demand?.silentRoles;
-    return this.pastUse.addTo(silentRoles ? this.#withUnlent(specs, silentRoles) : specs);
+    return this.usageHistory.addTo(silentRoles ? this.#withUnlent(specs, silentRoles) : specs);
   }
 
   snapshot(): GatheredSnapshot {

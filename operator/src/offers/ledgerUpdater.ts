@@ -26,15 +26,15 @@ import type { SchedulingOptions } from './schedulingOptions.ts';
 interface LedgerUpdaterOptions extends Pick<SchedulingOptions, 'allocate'> {
   readonly agentCache: AgentCache;
   readonly holdWatch: HoldWatch;
-  readonly pastUse?: AverageUse;
+  readonly usageHistory?: AverageUse;
   readonly specs: () => readonly RoleSpec[];
   /** Returns the allocator's view of a framework; undefined when it is not connected. */
   readonly framework: (id: FrameworkId) => AllocatorFramework | undefined;
   readonly connected: Pick<ConnectedFrameworks, 'takeTouched' | 'ids'>;
 }
 
-/** Entering the past use sorts all roles again, so its interval grows by this per role. */
-const PAST_USE_MS_PER_ROLE = 2;
+/** Entering the usage history sorts all roles again, so its interval grows by this per role. */
+const USAGE_HISTORY_MS_PER_ROLE = 2;
 
 type AllocatorQuestions = Pick<
   IncrementalAllocator,
@@ -67,7 +67,7 @@ export class LedgerUpdater {
   /** The promised quota that the allocator keeps out of offers. */
   promised: QuotaLedger = [];
   #isWrong = false;
-  #pastUseAtMs = Number.NEGATIVE_INFINITY;
+  #usageHistoryAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: LedgerUpdaterOptions) {
     this.#options = options;
@@ -99,7 +99,7 @@ export class LedgerUpdater {
     const former = this.#specs;
     if (this.#allocator.setRoles(now)) changes.formerSpecs = former;
     this.#specs = now;
-    if (now !== former) this.#pastUseAtMs = Number.NEGATIVE_INFINITY;
+    if (now !== former) this.#usageHistoryAtMs = Number.NEGATIVE_INFINITY;
     for (const id of frameworks) {
       const member = framework(id);
       if (member === undefined) this.#allocator.removeFramework(id);
@@ -178,12 +178,12 @@ export class LedgerUpdater {
   }
 
   begin(run: RunOptions): AllocationRun {
-    this.#maybeEnterPastUse(run);
+    this.#maybeEnterUsageHistory(run);
     return this.#allocator.begin(run);
   }
 
   takeTurns(turns: TurnOptions, divide: Division): boolean {
-    this.#maybeEnterPastUse(turns);
+    this.#maybeEnterUsageHistory(turns);
     return this.#allocator.takeTurns(turns, divide);
   }
 
@@ -198,12 +198,12 @@ export class LedgerUpdater {
     this.#stale.add(agent);
   }
 
-  #maybeEnterPastUse({ nowMs }: RunOptions): void {
-    const { pastUse } = this.#options;
-    const intervalMs = (this.#specs?.length ?? 0) * PAST_USE_MS_PER_ROLE;
-    if (pastUse === undefined || Math.abs(nowMs - this.#pastUseAtMs) < intervalMs) return;
-    this.#allocator.setPastUse(pastUse);
-    this.#pastUseAtMs = nowMs;
+  #maybeEnterUsageHistory({ nowMs }: RunOptions): void {
+    const { usageHistory } = this.#options;
+    const intervalMs = (this.#specs?.length ?? 0) * USAGE_HISTORY_MS_PER_ROLE;
+    if (usageHistory === undefined || Math.abs(nowMs - this.#usageHistoryAtMs) < intervalMs) return;
+    this.#allocator.setUsageHistory(usageHistory);
+    this.#usageHistoryAtMs = nowMs;
   }
 
   /**

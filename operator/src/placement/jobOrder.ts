@@ -16,7 +16,8 @@ export interface JobShares {
   isFair(role: RolePath): boolean;
   heldBy(jobUid: string): Resources;
   /**
-   * Returns the job's past use: a moving average of its resources, in which older use counts less.
+   * Returns the job's usage history: a moving average of its resources, in which older use counts
+   * less.
    */
   averageOf(jobUid: string): Resources;
 }
@@ -33,7 +34,7 @@ export interface Turn {
   readonly user?: UserStanding | undefined;
   /** The job's dominant share before the task starts. */
   readonly share: number;
-  /** The dominant share of the job's past use (`JobShares.averageOf`). */
+  /** The dominant share of the job's usage history (`JobShares.averageOf`). */
   readonly pastShare: number;
 }
 
@@ -54,7 +55,10 @@ export function nextTurnOf(task: PendingTask, shares: JobShares): Turn {
   };
 }
 
-/** Orders a role's queue: by rank, drained tasks first, then by user, by the job's share and past use, and by waiting time. */
+/**
+ * Orders a role's queue: by rank, drained tasks first, then by user, by the job's share and usage
+ * history, and by waiting time.
+ */
 export const byTurn = (left: Turn, right: Turn): number =>
   compareRanks(right.rank, left.rank) ||
   Number(right.isDrained) - Number(left.isDrained) ||

@@ -32,7 +32,7 @@ export const byUser = (left: UserStanding | undefined, right: UserStanding | und
 
 /**
  * The shares of the namespaces and users of fair roles, for one decision. It reads each account once,
- * because past use changes with the clock, and the jobs of one user must tie.
+ * because usage history changes with the clock, and the jobs of one user must tie.
  */
 export class UserShares {
   readonly #sources: Sources;

@@ -165,7 +165,7 @@ function startLeader(sliceMs?: number) {
   const holds = new Holds({ ...shared, launcher, allocation }, [bookings]);
   const loop = testLoop(all, clock, { launcher, holds: () => holds.list() });
   const scheduler = new WorkloadScheduler({
-    jobUse: loop.state.pastUse().jobs,
+    jobUse: loop.state.usageHistory().jobs,
     shareTree: () => ({ total: {}, nodesOf: () => [] }),
     ...shared,
     loop,

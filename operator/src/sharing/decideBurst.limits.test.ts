@@ -16,7 +16,7 @@ import { ShareBook } from './shareBook.ts';
 const HOUR_MS = 3_600_000;
 
 interface Scene {
-  /** The past use of a and b, in CPUs. */
+  /** The usage history of a and b, in CPUs. */
   readonly past?: readonly [number, number];
   readonly guarantee?: number;
   readonly wants?: number;
@@ -42,13 +42,13 @@ function factsOf({ past = [12, 0], guarantee, wants = 12, halfLifeMs, more }: Sc
     entitlementsOf({ roles, demand: [tasksOf('a', wants), tasksOf('b', 1, { resources: size })] }),
     [],
   );
-  const pastUseOf = (path: string) => ({ cpus: 1000 * past[path.startsWith('a') ? 0 : 1] });
+  const usageHistoryOf = (path: string) => ({ cpus: 1000 * past[path.startsWith('a') ? 0 : 1] });
   return {
     book,
     role: 'b',
     size,
     beside: {},
-    pastUseOf,
+    usageHistoryOf,
     idleOf: () => ({}),
     hasBurst: () => false,
     halfLifeMsOf: () => 10 * HOUR_MS,

@@ -38,13 +38,13 @@ function factsOf({
     capacity,
     waiting: [...waiting, tasksOf(role, 1, { resources: size })],
   });
-  const pastUseOf = (path: string) => cpus(past[path] ?? 0);
+  const usageHistoryOf = (path: string) => cpus(past[path] ?? 0);
   return {
     book,
     role,
     size,
     beside: {},
-    pastUseOf,
+    usageHistoryOf,
     idleOf: () => ({}),
     hasBurst: () => false,
     halfLifeMsOf: () => 1,

@@ -54,7 +54,7 @@ function factsOf({ size = 48, held = 0, idle = 0, used = { a: 60 }, more = [] }:
     idleOf: (path: string) => ({ gpus: path.startsWith('org/b') ? idle : 0 }),
     hasBurst: () => false,
     halfLifeMsOf: () => HOUR_MS,
-    pastUseOf: (path: string) => ({ gpus: used[path.slice('org/'.length)] ?? 0 }),
+    usageHistoryOf: (path: string) => ({ gpus: used[path.slice('org/'.length)] ?? 0 }),
   };
 }
 
@@ -135,7 +135,7 @@ test.each([
 test('the past use of the siblings is read once for all waiting work', () => {
   const scene = factsOf({ more: ['c', 'd', 'e'].map((role) => tasks(role, 1)) });
   const reads: string[] = [];
-  const facts = { ...scene, pastUseOf: (path: string) => ({ gpus: reads.push(path) }) };
+  const facts = { ...scene, usageHistoryOf: (path: string) => ({ gpus: reads.push(path) }) };
   for (let asked = 0; asked < 3; asked++) decideBurst({ ...facts }, 0);
   expect(reads.filter((path) => path !== 'org/b')).toHaveLength(4);
 });

@@ -35,7 +35,7 @@ export const PHASE = { shortestMs: 3_600_000, longestMs: 86_400_000 } as const;
 export interface BurstFacts {
   readonly book: ShareBook;
   /** Returns the average use of a role with its sub-roles, or of an `ownPath`. */
-  readonly pastUseOf: (path: string) => Resources;
+  readonly usageHistoryOf: (path: string) => Resources;
   readonly idleOf: (path: string) => Resources;
   readonly hasBurst: (path: string) => boolean;
   readonly role: string;
@@ -80,7 +80,7 @@ function dominantResourceOf({ book, size }: BurstFacts): string {
  * larger than what its role holds has none: such a role gets its share to within one task.
  */
 export const excessesOf = memoize((facts: BurstFacts): readonly Excess[] => {
-  const { book, role, size, beside, pastUseOf } = facts;
+  const { book, role, size, beside, usageHistoryOf } = facts;
   const resource = dominantResourceOf(facts);
   if (amountOf(beside, resource) >= amountOf(size, resource)) return [];
   const wanted = amountOf(beside, resource) + amountOf(size, resource);
@@ -93,7 +93,7 @@ export const excessesOf = memoize((facts: BurstFacts): readonly Excess[] => {
       (other) => other.path !== path && resource in other.demand,
     );
     if (!isShared) return [];
-    const average = amountOf(pastUseOf(path), resource);
+    const average = amountOf(usageHistoryOf(path), resource);
     return { path, resource, entitled, wanted, average, isShrinking: halfLifeMs !== undefined };
   });
 });
@@ -123,8 +123,8 @@ export function decideNextBurst(facts: BurstFacts): string | undefined {
 }
 
 /**
- * Whether running work gets a burst. With a half-life it may start within a share that past use has
- * enlarged, and would be reclaimed long before its role has caught up.
+ * Whether running work gets a burst. With a half-life it may start within a share that usage
+ * history has enlarged, and would be reclaimed long before its role has caught up.
  */
 export const outgrowsShare = (facts: BurstFacts): boolean =>
   excessesOf(facts).some(({ isShrinking }) => isShrinking) &&
@@ -169,7 +169,7 @@ function isBehind(facts: BurstFacts, { path, resource, entitled, average }: Stan
  * a role with one small task would always seem to have had its share.
  */
 export function rolesAhead(facts: BurstFacts): readonly string[] {
-  const { book, role, pastUseOf } = facts;
+  const { book, role, usageHistoryOf } = facts;
   const resource = dominantResourceOf(facts);
   const weightOf = (path: string) => effectiveWeightMilli(book.roles, path);
   const paths = book.roles.flatMap(({ path }) => pathAndAncestors(ownPath(path)));
@@ -178,7 +178,7 @@ export function rolesAhead(facts: BurstFacts): readonly string[] {
     const perWeight = amountOf(book.entitlementOf(own), resource) / weightOf(own);
     const siblings = (byParent.get(parentPath(own)) ?? []).filter((path) => path !== own);
     return siblings.filter((path) => {
-      const average = amountOf(pastUseOf(path), resource);
+      const average = amountOf(usageHistoryOf(path), resource);
       const standing = { path, resource, entitled: perWeight * weightOf(path), average };
       return holdsShare(facts, standing) || !isBehind(facts, { ...standing, path: own });
     });
@@ -230,11 +230,11 @@ const isOversized = ({ classes = [], children }: Branch, share: Resources): bool
   children.every((child) => isOversized(child, share));
 
 /** Each row and sum has what its branches have `used` of the resource, what they are `due`, and their `count`. */
-function sumLevel({ book, pastUseOf, hasBurst }: BurstFacts, path: string, resource: string) {
+function sumLevel({ book, usageHistoryOf, hasBurst }: BurstFacts, path: string, resource: string) {
   const [all, ordinary] = [new Map<string, Resources>(), new Map<string, Resources>()];
   for (const branch of levelOf(book, path).filter(({ demand }) => resource in demand)) {
     const share = book.entitlementOf(branch.path);
-    const used = amountOf(pastUseOf(branch.path), resource);
+    const used = amountOf(usageHistoryOf(branch.path), resource);
     const row = { count: 1, used, due: amountOf(share, resource) };
     all.set(branch.path, row);
     if (!isOversized(branch, share) && !hasBurst(branch.path)) ordinary.set(branch.path, row);

@@ -1,4 +1,4 @@
-import type { PastShare } from '../../../common/model/pastUse.ts';
+import type { PastShare } from '../../../common/model/usageHistory.ts';
 
 /** One child of a level with a half-life. Amounts are fractions of what the parent divides. */
 export interface Sibling {
@@ -17,7 +17,7 @@ export interface Factor extends PastShare {
   readonly basis: Readonly<Record<'used' | 'demand' | 'falls', number>>;
 }
 
-/** Past use halves a weight at most this often, so that no role starves. */
+/** Usage history halves a weight at most this often, so that no role starves. */
 const MAX_HALVINGS = 4;
 const PRECISION = 1000;
 

@@ -3,7 +3,7 @@ import { GRADE, withGraded } from '../../../common/model/grade.ts';
 import { roleWith } from '../../../test/support/preemptionState.ts';
 import { entitlementsOf, reclaiming, tasksOf } from '../../../test/support/shareBooks.ts';
 import type { RoleSpec } from '../allocator/types.ts';
-import { describePastUse, describeShare } from './describeShare.ts';
+import { describeShare, describeUsageHistory } from './describeShare.ts';
 import { ShareBook } from './shareBook.ts';
 import type { ShareBooks } from './shareBooks.ts';
 import type { CountedClass } from './taskClasses.ts';
@@ -53,5 +53,5 @@ test.each<{ when: string; factors: Record<string, Record<string, number>>; text?
   const sharesOf = (byPath: Record<string, number>) => new Map(Object.entries(byPath).map(([path, factor]) => [path, { used: 0.756, due: 0.5, factor }]));
   const byPool = new Map(Object.entries(factors).map(([pool, byPath]) => [pool, sharesOf(byPath)]));
   const books = { roles: [roleWith('*', { past: { byPool } })], hasPools: byPool.size > 1 } as unknown as ShareBooks;
-  expect(describePastUse(books, 'a/x', [...byPool.keys()])).toBe(text && `usage history multiplies the weight of ${text} (76% used, 50% due)`);
+  expect(describeUsageHistory(books, 'a/x', [...byPool.keys()])).toBe(text && `usage history multiplies the weight of ${text} (76% used, 50% due)`);
 });

@@ -101,8 +101,10 @@ export const whenItComes = ({ sharing: { afterMs, minRunMs } }: Pick<Level, 'sha
 /** A factor above this is not worth a sentence. */
 const MAX_NAMED_FACTOR = 0.95;
 
-/** Names the lowest factor by which past use cuts the weight of a role or of a role above it. */
-export function describePastUse(
+/**
+ * Names the lowest factor by which usage history cuts the weight of a role or of a role above it.
+ */
+export function describeUsageHistory(
   { roles, hasPools }: ShareBooks,
   role: string,
   pools: readonly string[],

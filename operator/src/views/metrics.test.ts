@@ -85,7 +85,7 @@ const views = (
   podScope: () => undefined,
   frameworks: () => new Map(['f', 'f-1'].map((id) => [id, { namespace: 'data', name: 'spark' }])),
   frameworkAccesses: () => new Map(),
-  pastUse: () => ({ pools: [] }),
+  usageHistory: () => ({ pools: [] }),
   why: () => Promise.resolve([]),
   whyNoOffers: () => undefined,
   watchStalenessSeconds: () => new Map([['pods', 1.5]]),

@@ -1,8 +1,8 @@
 import type { JobKind } from '../../../common/model/job.ts';
 import type { NamespacedKey } from '../../../common/model/keys.ts';
 import type { NodeFigures } from '../../../common/model/nodeFigures.ts';
-import type { PastUseView } from '../../../common/model/pastUse.ts';
 import type { Resources } from '../../../common/model/resources.ts';
+import type { UsageHistoryView } from '../../../common/model/usageHistory.ts';
 import type { AccessScope } from '../../../common/ports/access.ts';
 import type { PresentReport } from '../../../common/schema/http/presentReports.ts';
 import type { RoleView } from '../capacity/roleView.ts';
@@ -125,8 +125,8 @@ export interface Views {
     readonly namespace: string;
     readonly names: readonly string[];
   }): Promise<readonly PresentReport[] | undefined>;
-  /** A role's past use with its saved series. Only the leader knows it. */
-  pastUse(role: string): PastUseView;
+  /** A role's usage history with its saved series. Only the leader knows it. */
+  usageHistory(role: string): UsageHistoryView;
   /** Seconds since the newest event or bookmark of each watch. */
   watchStalenessSeconds(): ReadonlyMap<string, number>;
   clusterHealth(): ClusterHealth;

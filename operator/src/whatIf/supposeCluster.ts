@@ -177,7 +177,9 @@ function supposePolicy(
   return { roles, quotas: overlay(world.quotas, applied), changed, notes };
 }
 
-/** The default role also carries the settings of the top level, and the past use of all roles. */
+/**
+ * The default role also carries the settings of the top level, and the usage history of all roles.
+ */
 function specsOf({ roles, quotas }: World, real: readonly RoleSpec[]): readonly RoleSpec[] {
   const { topLevelSharing, past } = real.find(({ path }) => path === DEFAULT_ROLE) ?? {};
   const carried = { ...(topLevelSharing && { topLevelSharing }), ...(past && { past }) };

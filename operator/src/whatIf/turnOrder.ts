@@ -35,7 +35,7 @@ export class TurnOrder {
 
   constructor(cluster: SupposedCluster) {
     const { allocation, preemption, world } = cluster;
-    const [tree, { jobs }] = [supposedTree(cluster), allocation.pastUse()];
+    const [tree, { jobs }] = [supposedTree(cluster), allocation.usageHistory()];
     const lacked = new Map<TaskGroup, number>();
     this.#cluster = cluster;
     this.#roles = new RoleOrder(tree, tree.total);

@@ -59,7 +59,7 @@ export const training: Drill = {
   },
 };
 
-/** Each part gets a new cluster, in which no role has past use. */
+/** Each part gets a new cluster, in which no role has usage history. */
 const PARTS = { controllers: playControllers, 'hard-cases': playHardCases };
 
 async function playControllers(all: OperatorCluster, say: Say): Promise<readonly Finding[]> {

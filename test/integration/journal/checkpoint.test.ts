@@ -5,7 +5,7 @@ import { CONFIG_MAPS } from '../../../common/schema/kubeKinds.ts';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
 import { CheckpointStore } from '../../../operator/src/journal/checkpointStore.ts';
 import { UseSums } from '../../../operator/src/journal/useEntries.ts';
-import { PAST_USE_MAP } from '../../../operator/src/platform/pastUse/levelRecords.ts';
+import { USAGE_HISTORY_MAP } from '../../../operator/src/platform/usageHistory/levelRecords.ts';
 import { type ConfigMap, clientFor, MemoryLog } from '../kube/harness.ts';
 
 let cluster: TestCluster;
@@ -21,9 +21,9 @@ afterAll(async () => {
 }, 60_000);
 
 test('the checkpoint and the largest record of past use share one ConfigMap, and neither erases the other', async () => {
-  const metadata = { name: PAST_USE_MAP, namespace: 'default' };
+  const metadata = { name: USAGE_HISTORY_MAP, namespace: 'default' };
   const levels = 'x'.repeat(900_000);
-  const savePastUse = () =>
+  const saveUsageHistory = () =>
     kube.patch<ConfigMap>(
       CONFIG_MAPS,
       metadata,
@@ -32,7 +32,12 @@ test('the checkpoint and the largest record of past use share one ConfigMap, and
       { fieldManager: 'mezzo', force: true },
     );
   const log = new MemoryLog();
-  const store = new CheckpointStore({ ...metadata, kube, log, pastUseBytes: () => levels.length });
+  const store = new CheckpointStore({
+    ...metadata,
+    kube,
+    log,
+    usageHistoryBytes: () => levels.length,
+  });
   const [rng, sums] = [createSeededRng('roles'), new UseSums()];
   for (let index = 0; index < 8_000; index += 1)
     sums.charge(
@@ -45,7 +50,7 @@ test('the checkpoint and the largest record of past use share one ConfigMap, and
 
   expect(await store.read()).toBeUndefined();
   expect(await store.save({ ...term, entries: entries.slice(0, 3) })).toBe(true);
-  await savePastUse();
+  await saveUsageHistory();
   expect((await store.read())?.entries).toEqual(entries.slice(0, 3));
 
   expect(await store.save({ ...term, entries })).toBe(false);

@@ -7,8 +7,8 @@ import { watchFeatures } from './coverage.ts';
 import { act } from './events.ts';
 import { playFreshLeader, playPlenty } from './judges/endings.ts';
 import { JUDGES } from './judges/judges.ts';
-import { judgePastUse } from './judges/pastUse.ts';
 import { REFERENCE_JUDGES } from './judges/references.ts';
+import { judgeUsageHistory } from './judges/usageHistory.ts';
 import { Run } from './run.ts';
 import type { Action, Period, Story } from './story.ts';
 
@@ -22,7 +22,7 @@ type Table = {
 export const PERIODS: Table = {
   wait: (run, { seconds, until }) => run.wait(seconds, until),
   rest: (run, { quietSeconds }) => run.rest(quietSeconds && 1000 * quietSeconds),
-  pastUse: (run) => Promise.resolve(judgePastUse(run)),
+  pastUse: (run) => Promise.resolve(judgeUsageHistory(run)),
   freshLeader: playFreshLeader,
   plenty: playPlenty,
   async pipeline(run) {

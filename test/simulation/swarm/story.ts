@@ -80,7 +80,7 @@ export type Period =
   | { readonly kind: 'wait'; readonly seconds: number; readonly until?: Moment }
   /** The cluster comes to rest, and is judged. No Pod may change for `quietSeconds`. */
   | { readonly kind: 'rest'; readonly quietSeconds?: number }
-  /** Roles with backlogs must hold what their past use entitles them to. */
+  /** Roles with backlogs must hold what their usage history entitles them to. */
   | { readonly kind: 'pastUse' }
   /** A new leader must find nothing to do in a cluster at rest. */
   | { readonly kind: 'freshLeader' }

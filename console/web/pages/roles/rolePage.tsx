@@ -43,9 +43,9 @@ import { WarningList } from '../../parts/warningList.tsx';
 import { EditButton } from '../../parts/yaml/editButton.tsx';
 import { hrefOf, type PageProps } from '../../route/route.ts';
 import { ShareTable } from '../pools/shareTable.tsx';
-import { PastUse } from './pastUse.tsx';
 import { Preemptions } from './preemptions.tsx';
 import { Borrowed, Bound } from './roleCells.tsx';
+import { UsageHistory } from './usageHistory.tsx';
 
 type RoleRow = FeedRows['roles'];
 
@@ -314,7 +314,7 @@ export function RolePage({ params }: PageProps) {
       <Warnings of={[object, quota]} />
       <Amounts row={row} total={total} />
       <Pools row={row} />
-      {row.factor === undefined ? null : <PastUse role={role} />}
+      {row.factor === undefined ? null : <UsageHistory role={role} />}
       <Tiers quota={quota} />
       <HistoryChart of={`role:${role}`} limit={limitsOf(row)} />
       <Jobs role={role} total={total} />

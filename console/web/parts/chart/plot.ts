@@ -1,6 +1,6 @@
 import uPlot from 'uplot';
-import type { PastSeries } from '../../../../common/model/pastUse.ts';
 import { isBytes } from '../../../../common/model/resources.ts';
+import type { PastSeries } from '../../../../common/model/usageHistory.ts';
 import type { History } from '../../../wire.ts';
 import { amountText } from '../../../words/amounts.ts';
 import { wallClock } from '../../../words/times.ts';
@@ -83,7 +83,7 @@ export function plot(
 }
 
 /** Draws a role's average use as an area, and what was due as a dashed line. */
-export function plotPastUse(
+export function plotUsageHistory(
   place: HTMLElement,
   { endMs, stepMs, used, due }: PastSeries,
   setPoint: PlotOptions['setPoint'],

@@ -48,7 +48,7 @@ export class Shares {
   count = new Float64Array(16);
   /** The dominant share of the member's average use. It stays 0 in mode `mesos`. */
   past = new Float64Array(16);
-  /** The factor by which past use multiplies the member's weight. 0 stands for none. */
+  /** The factor by which usage history multiplies the member's weight. 0 stands for none. */
   factor = new Float64Array(16);
 
   constructor(totals: ClusterTotals) {
@@ -111,8 +111,8 @@ export class Shares {
 
 /**
  * Stores the allocations and the sort key for each member of a sorter. Members sort by dominant
- * share divided by weight, then by past use divided by weight, then by number of allocations, then
- * by name.
+ * share divided by weight, then by usage history divided by weight, then by number of allocations,
+ * then by name.
  *
  * Keys are cached, so a charged member keeps its position until its group is reordered.
  * Source: Mesos `sorter/drf/sorter.cpp`.

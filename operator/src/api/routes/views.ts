@@ -1,6 +1,6 @@
 import { type RequestHandler, Router } from 'express';
 import { mapFigures } from '../../../../common/model/nodeFigures.ts';
-import { formatPastShare } from '../../../../common/model/pastUse.ts';
+import { formatPastShare } from '../../../../common/model/usageHistory.ts';
 import { AGENTS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
@@ -66,7 +66,7 @@ export function viewRoutes(context: RouteContext): Router {
     const principal = await guard(request, response);
     if (principal === undefined) return;
     const { role } = request.query;
-    const rows = typeof role === 'string' ? views.pastUse(role).pools : [];
+    const rows = typeof role === 'string' ? views.usageHistory(role).pools : [];
     const found = await seenRows(
       context,
       { principal, response },

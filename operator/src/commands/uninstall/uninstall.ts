@@ -25,7 +25,7 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
 import { SIZING_MAPS } from '../../jobs/sizing/guestRecords.ts';
-import { PAST_USE_MAP } from '../../platform/pastUse/levelRecords.ts';
+import { USAGE_HISTORY_MAP } from '../../platform/usageHistory/levelRecords.ts';
 import { CHECKED_MAP } from '../../runtime/leaderNote.ts';
 import type { Lease } from '../../runtime/lease.ts';
 import { findMezzos } from '../../runtime/otherMezzo.ts';
@@ -119,7 +119,7 @@ export async function uninstall(
 }
 
 async function deleteMeasurements({ api }: CommandTools, namespace: string): Promise<void> {
-  for (const name of [...SIZING_MAPS, PAST_USE_MAP, CHECKED_MAP])
+  for (const name of [...SIZING_MAPS, USAGE_HISTORY_MAP, CHECKED_MAP])
     await ignoreMissing(api.delete(CONFIG_MAPS, { namespace, name }));
 }
 

@@ -1,5 +1,4 @@
 import { formatShare } from '../../../../common/model/dominantShare.ts';
-import { formatPastShare } from '../../../../common/model/pastUse.ts';
 import type { PoolShare } from '../../../../common/model/poolShare.ts';
 import { MAX_POOLS } from '../../../../common/model/pools.ts';
 import {
@@ -10,6 +9,7 @@ import {
   subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
+import { formatPastShare } from '../../../../common/model/usageHistory.ts';
 import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { formatWithZeros, shadowedBy } from '../../capacity/amountsInStatus.ts';

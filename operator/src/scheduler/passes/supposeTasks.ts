@@ -69,7 +69,7 @@ function withRunning(real: Allocation, running: readonly TaskView[]): Allocation
     unspent: real.unspent.bind(real),
     shareTree: real.shareTree.bind(real),
     lastFigures: real.lastFigures.bind(real),
-    pastUse: real.pastUse.bind(real),
+    usageHistory: real.usageHistory.bind(real),
   };
 }
 

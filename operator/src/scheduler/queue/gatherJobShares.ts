@@ -4,7 +4,7 @@ import { sumOf } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { ShareTree } from '../../allocator/shareTree.ts';
 import { gatherRoles } from '../../capacity/namespaceRoles.ts';
-import type { PastUse } from '../../capacity/pastUse.ts';
+import type { UsageHistory } from '../../capacity/usageHistory.ts';
 import type { JobShares } from '../../placement/jobOrder.ts';
 import type { World } from '../../runtime/world.ts';
 import { quorumsOfWaiting, type Stake, serviceOf, stakeOf } from '../../tasks/essential.ts';
@@ -14,7 +14,7 @@ import { ownerTermsOf } from '../workload.ts';
 
 export interface JobShareSources extends WorkloadSources, Pick<JobShares, 'isDrained'> {
   readonly shareTree: (pool?: string) => ShareTree;
-  readonly jobUse: Pick<PastUse['jobs'], 'held' | 'average'>;
+  readonly jobUse: Pick<UsageHistory['jobs'], 'held' | 'average'>;
 }
 
 type Launch = { readonly task: PendingTask };

@@ -61,7 +61,7 @@ export function gatherBacklogKey(
   return `${goneByMs(sources.workloads.get(group.jobKey), nowMs) - nowMs} ${user} ${traits} ${needs}`;
 }
 
-/** True if tasks, records or past use affect the workload's turn or its agents. */
+/** True if tasks, records or usage history affect the workload's turn or its agents. */
 function hasHistory({ world, workloads, jobUse, clock }: Sources, group: TaskGroup): boolean {
   const { jobKey, jobUid, role } = group;
   if (!isEmpty(jobUse.held(jobUid))) return true;

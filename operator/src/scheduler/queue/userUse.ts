@@ -9,7 +9,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
 import { gatherRoles } from '../../capacity/namespaceRoles.ts';
-import { Accounts } from '../../capacity/pastUse.ts';
+import { Accounts } from '../../capacity/usageHistory.ts';
 import { type UserAccounts, UserShares } from '../../placement/userShares.ts';
 import { versionsIn } from '../../runtime/cache.ts';
 import type { TaskView } from '../../tasks/taskView.ts';

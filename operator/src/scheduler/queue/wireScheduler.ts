@@ -34,7 +34,7 @@ export function wireScheduler(options: Options): WorkloadScheduler {
       frameworks: () =>
         world.frameworks.list().flatMap((object) => options.takers.get(frameworkKey(object)) ?? []),
     },
-    jobUse: allocation.pastUse().jobs,
+    jobUse: allocation.usageHistory().jobs,
     guarantees: () => guaranteesAtRisk(options),
     kept: () => {
       if (rollbackQuotasIn(world).length === 0) return undefined;

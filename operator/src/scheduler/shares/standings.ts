@@ -20,7 +20,7 @@ export interface IndexSources extends Pick<SchedulerTools, 'world' | 'clock' | '
     | 'followAgents'
     | 'shareTree'
     | 'lastFigures'
-    | 'pastUse'
+    | 'usageHistory'
     | 'roles'
   >;
   readonly index: TaskIndex;

@@ -229,7 +229,7 @@ const ADDITIONS = {
   actuators,
 } satisfies { readonly [Name in Feature]?: Addition };
 
-/** The exact references know no addition, and a judge of past use needs its story as it is. */
+/** The exact references know no addition, and a judge of usage history needs its story as it is. */
 export const drawAdditions = (author: Author, story: Story): Story =>
   story.reference !== undefined || story.actions.some(({ kind }) => kind === 'pastUse')
     ? story

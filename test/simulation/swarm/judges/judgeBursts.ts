@@ -72,7 +72,7 @@ function faultByShares(
     ),
   );
   if (isLeftOut) return 'a burst does not hold against a role that has more than its part';
-  // The lives of Pods tell the past use of neither a pool nor a Reservation.
+  // The lives of Pods tell the usage history of neither a pool nor a Reservation.
   if (hasPools(whole.scene) || scene.reservations.length > 0) return undefined;
   const relativeUse = (paths: readonly string[], name: Resource, sinceMs?: number): number =>
     sum(paths, (path) => useSince(rest, path, name, sinceMs)) /

@@ -34,9 +34,9 @@ import { canStart, demandOf, demandsOf, isPart, isPlainVictim } from './demands.
 import { pronounce, type Verdict } from './judge.ts';
 import { isPinned, withoutMissed } from './judgeDue.ts';
 import { recordsOf } from './judgeStops.ts';
-import { withExtremeFactors } from './pastUse.ts';
 import { hasPlainShares, hasRules } from './plainShares.ts';
 import { historyOf, isHarmed, objectOf, type Rest, recordOf, workloads } from './restScene.ts';
+import { withExtremeFactors } from './usageHistory.ts';
 
 // Judges what essential tasks are owed, and what may not be done to them.
 // Source: docs/concepts/preemption.md.

@@ -112,7 +112,7 @@ function protectionIn(rest: Rest, view: View, demand: Demand, known: readonly Pr
 
 type Outcome = Omit<Verdict, 'subject'>;
 
-/** Judges one reading of a pool. It has a view for each extreme of past use. */
+/** Judges one reading of a pool. It has a view for each extreme of usage history. */
 function judgeReading(rest: Rest, views: readonly View[], demand: Demand): Outcome {
   const short = views.filter((view) => giversFor(view, demand).length > 0);
   if (short.length === 0) return {};

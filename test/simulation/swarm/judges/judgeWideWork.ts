@@ -15,7 +15,7 @@ import { levelsOf, useSince } from './siblings.ts';
 
 /** Time for the passes, for Pods to start and end, and for a framework to answer. */
 const SLACK_MS = 30_000;
-/** This part of the siblings' past use is less than 4/5 of it at any weights of a story. */
+/** This part of the siblings' usage history is less than 4/5 of it at any weights of a story. */
 const LITTLE = 0.1;
 
 /** Returns 0 unless the tasks of the job are preemptible and end by themselves, one by one. */

@@ -207,7 +207,7 @@ export class Bursts {
       clock.nowMs(),
     );
     await tryEach(steps, async ({ workload, step }) => step && (await this.#apply(workload, step)));
-    if (allocation.pastUse().hasHalfLives) await this.#coverRunningWork();
+    if (allocation.usageHistory().hasHalfLives) await this.#coverRunningWork();
   }
 
   /** Decides the next step of a burst, and remembers what later bursts must know of it. */
@@ -344,11 +344,11 @@ export class Bursts {
       role,
       size: parseResources(resources),
       beside: subtract(book.heldBy(ownPath(role)), parseResources(running?.resources)),
-      halfLifeMsOf: this.#tools.allocation.pastUse().halfLifeMsOf,
+      halfLifeMsOf: this.#tools.allocation.usageHistory().halfLifeMsOf,
       idleOf: (path) => books.idleOf(path, pools),
       hasBurst: (path) => bursting().has(path),
-      pastUseOf: (path) =>
-        sumOf(pools.map((name) => this.#tools.allocation.pastUse().averageOf(path, name))),
+      usageHistoryOf: (path) =>
+        sumOf(pools.map((name) => this.#tools.allocation.usageHistory().averageOf(path, name))),
     };
   }
 }

@@ -1,12 +1,12 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
-import { begin, events, FAIR, job, pastUseOf, play, stage } from './scene.ts';
+import { begin, events, FAIR, job, play, stage, usageHistoryOf } from './scene.ts';
 
 afterEach(() => expect(stage.close([]).violations).toEqual([]));
 
 test('a heavy past user gets less, is told why, and is equal again later', async () => {
   expect(await begin(FAIR, job('a'))).toBe('8:0');
-  expect(pastUseOf('a')).toEqual([
+  expect(usageHistoryOf('a')).toEqual([
     { name: 'default', used: expect.stringMatching(/^96/), due: '100.0%', factor: '1.00' },
   ]);
   expect(await play(25, job('b'))).toBe('2:6');

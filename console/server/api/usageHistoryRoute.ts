@@ -4,8 +4,8 @@ import type { ApiContext, Handler } from './context.ts';
 
 const MAX_READ = 64;
 
-/** Serves a role's past use from the operator's saved series. */
-export function pastUseHandler({ visibilities, feed, clock, operator }: ApiContext): Handler {
+/** Serves a role's usage history from the operator's saved series. */
+export function usageHistoryHandler({ visibilities, feed, clock, operator }: ApiContext): Handler {
   const reads = new SharedReads<string>(clock, MAX_READ);
   return async ({ session, query, request, response }) => {
     const visibility = await visibilities.of(session);

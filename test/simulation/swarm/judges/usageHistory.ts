@@ -6,7 +6,7 @@ import type { Run } from '../run.ts';
 import { pronounce } from './judge.ts';
 import { type Rest, readRest } from './restScene.ts';
 
-// Past use, worked out from the lives of the Pods in a cluster without Pools.
+// Usage history, worked out from the lives of the Pods in a cluster without Pools.
 // Source: docs/concepts/sharing.md.
 
 /** A whole task is rounded, and the factors have moved on since it was reclaimed. */
@@ -80,7 +80,7 @@ export function withExtremeFactors(rest: Rest): readonly Scene[] {
  * Each role runs what the formula entitles it to, and its guarantee and limit hold exactly.
  * Assumes: all roles have had backlogs of one CPU a task for long enough to reclaim.
  */
-export function judgePastUse(run: Run): void {
+export function judgeUsageHistory(run: Run): void {
   const rest = readRest(run, { awaitedParents: () => [] });
   const { scene } = rest;
   const paths = remembered(scene);

@@ -43,7 +43,7 @@ const isNear = (splits: readonly string[], parts: readonly number[]): boolean =>
     [part - 1, part, part + 1].some((a) => splits[at] === `${a}:${40 - a}`),
   );
 
-export const PAST_USE_ROWS: readonly Row[] = [
+export const USAGE_HISTORY_ROWS: readonly Row[] = [
   {
     row: 50,
     situation: `time 5: a had all 40 GPUs for a week, and now b has a backlog too ${SCALED}`,

@@ -56,6 +56,6 @@ export function begin(policy: Policy, ...changes: Change[]): Promise<string> {
   return play(600, node('x'), role('a'), role('b'), ...changes);
 }
 
-export const pastUseOf = (name: string) =>
+export const usageHistoryOf = (name: string) =>
   (stage.api.get(ROLES, { name }) as RoleObject).status?.pastUse;
 export const events = (): string => JSON.stringify([...stage.api.all(EVENTS)]);

@@ -1,7 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { CONFIG_MAPS } from '../../../common/schema/kubeKinds.ts';
 import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
-import { PAST_USE_MAP, parseLevels } from '../../../operator/src/platform/pastUse/levelRecords.ts';
+import {
+  parseLevels,
+  USAGE_HISTORY_MAP,
+} from '../../../operator/src/platform/usageHistory/levelRecords.ts';
 import { plainWorld } from '../exampleWorld.ts';
 
 test('a leader that stops saves past use up to that moment', async () => {
@@ -14,7 +17,7 @@ test('a leader that stops saves past use up to that moment', async () => {
   await world.clock.advance(200_000);
   const stoppedMs = world.clock.nowMs();
   await Promise.all([operator.stop(), world.clock.advance(1_000)]);
-  const map = world.get(CONFIG_MAPS, `mezzo-system/${PAST_USE_MAP}`);
+  const map = world.get(CONFIG_MAPS, `mezzo-system/${USAGE_HISTORY_MAP}`);
   const { data } = map as { readonly data?: { readonly levels: string } };
   expect(parseLevels(data?.levels ?? '')).toMatchObject({
     savedMs: stoppedMs,

@@ -1,7 +1,7 @@
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
-import type { PastShare, PastUseView } from '../../../../common/model/pastUse.ts';
 import { parentPath } from '../../../../common/model/rolePaths.ts';
+import type { PastShare, UsageHistoryView } from '../../../../common/model/usageHistory.ts';
 import { type Clock, sleep } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
@@ -20,7 +20,7 @@ import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { decideLevel } from './decideLevel.ts';
-import { formatLevels, type LevelRecord, PAST_USE_MAP, parseLevels } from './levelRecords.ts';
+import { formatLevels, type LevelRecord, parseLevels, USAGE_HISTORY_MAP } from './levelRecords.ts';
 
 interface Options {
   readonly world: Pick<World, 'roles'>;
@@ -30,7 +30,7 @@ interface Options {
   readonly recorder: Recorder;
   readonly signal: AbortSignal;
   readonly config: { readonly namespace: string };
-  readonly allocation: Pick<AllocationState, 'roles' | 'pastUse'>;
+  readonly allocation: Pick<AllocationState, 'roles' | 'usageHistory'>;
   /** Returns undefined while the waiting tasks are unknown. */
   readonly shares: () => ShareBooks | undefined;
 }
@@ -45,10 +45,10 @@ const MAX_WARNED_ROLES = 20;
 const keyOf = ({ pool, parent = '' }: Pick<LevelRecord, 'pool' | 'parent'>) => `${pool} ${parent}`;
 
 /**
- * Turns past use into the factors of weights, and saves both for the next leader. Its keys are
+ * Turns usage history into the factors of weights, and saves both for the next leader. Its keys are
  * `decide` and `save`, so a failing write delays no factor. Without a half-life it makes no request.
  */
-export class PastUseController implements Controller {
+export class UsageHistoryController implements Controller {
   readonly name = 'pastUse';
   readonly watches: readonly Watch[];
   readonly #options: Options;
@@ -90,7 +90,7 @@ export class PastUseController implements Controller {
     const ageMs = Math.max(0, clock.nowMs() - saved.savedMs);
     for (const { pool, halfLifeMs, children } of levels)
       for (const { path, average } of children)
-        allocation.pastUse().restore(path, pool, { average, halfLifeMs, ageMs });
+        allocation.usageHistory().restore(path, pool, { average, halfLifeMs, ageMs });
     this.#publish(levels);
   }
 
@@ -107,7 +107,7 @@ export class PastUseController implements Controller {
     return this.#savedBytes;
   }
 
-  view(role: string): PastUseView {
+  view(role: string): UsageHistoryView {
     const levels = [...this.#levels.values()].filter(({ parent }) => parent === parentPath(role));
     return {
       pools: levels.flatMap(({ pool, halfLifeMs, children }) =>
@@ -128,7 +128,7 @@ export class PastUseController implements Controller {
   #readHalfLives() {
     const { allocation } = this.#options;
     const halfLives = halfLivesOf(allocation.roles());
-    allocation.pastUse().setHalfLives(halfLives);
+    allocation.usageHistory().setHalfLives(halfLives);
     return halfLives;
   }
 
@@ -141,7 +141,7 @@ export class PastUseController implements Controller {
     const known = new Set(this.#levels.values());
     // A pool without agents keeps its records, because an autoscaler may bring it back.
     const pools = new Set([...books.pools.keys(), ...Array.from(known, ({ pool }) => pool)]);
-    const { averageOf } = allocation.pastUse();
+    const { averageOf } = allocation.usageHistory();
     const [roles, nowMs, isEdited] = [allocation.roles(), clock.nowMs(), this.#isEdited];
     const levels = [...pools].flatMap((pool) =>
       [...halfLives].flatMap(([parent, halfLifeMs]) => {
@@ -164,14 +164,16 @@ export class PastUseController implements Controller {
     for (const { pool, children } of levels)
       for (const { path, used, due, factor } of children)
         entryOf(byPool, pool, () => new Map()).set(path, { used, due, factor });
-    this.#options.allocation.pastUse().setShares(byPool);
+    this.#options.allocation.usageHistory().setShares(byPool);
   }
 
   async #save(): Promise<WorkResult> {
     const { kube, config, allocation, clock } = this.#options;
     const levels = [...this.#levels.values()];
-    const metadata = { name: PAST_USE_MAP, namespace: config.namespace };
-    const data = { levels: formatLevels(levels, allocation.pastUse().averageOf, clock.nowMs()) };
+    const metadata = { name: USAGE_HISTORY_MAP, namespace: config.namespace };
+    const data = {
+      levels: formatLevels(levels, allocation.usageHistory().averageOf, clock.nowMs()),
+    };
     const map = { apiVersion: 'v1', kind: CONFIG_MAPS.kind, metadata, data };
     this.#savedBytes = Buffer.byteLength(data.levels);
     try {
@@ -192,7 +194,7 @@ export class PastUseController implements Controller {
   async #read(): Promise<string | undefined> {
     type SavedMap = KubeObject & { readonly data?: { readonly levels?: string } };
     const { kube, config, clock, log, signal } = this.#options;
-    const key = { name: PAST_USE_MAP, namespace: config.namespace };
+    const key = { name: USAGE_HISTORY_MAP, namespace: config.namespace };
     while (!signal.aborted)
       try {
         return (await kube.get<SavedMap>(CONFIG_MAPS, key)).data?.levels;
@@ -210,7 +212,7 @@ export class PastUseController implements Controller {
   #warn(reason: 'PastUseLost' | 'PastUseNotSaved', fault: string): void {
     const { world, allocation, recorder, log, config, signal } = this.#options;
     if (signal.aborted) return;
-    const note = `ConfigMap ${config.namespace}/${PAST_USE_MAP} ${fault}`;
+    const note = `ConfigMap ${config.namespace}/${USAGE_HISTORY_MAP} ${fault}`;
     const halfLives = halfLivesOf(allocation.roles());
     const affected = world.roles.list().filter(({ spec }) => halfLives.has(parentPath(spec.path)));
     log.warn(note);

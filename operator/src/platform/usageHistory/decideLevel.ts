@@ -1,6 +1,5 @@
 import { dominantShare } from '../../../../common/model/dominantShare.ts';
 import { memoize } from '../../../../common/model/memo.ts';
-import type { PastSeries, PastShare } from '../../../../common/model/pastUse.ts';
 import {
   fits,
   isEmpty,
@@ -10,6 +9,7 @@ import {
   times,
 } from '../../../../common/model/resources.ts';
 import { parentPath, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import type { PastSeries, PastShare } from '../../../../common/model/usageHistory.ts';
 import { writtenWeightMilli } from '../../allocator/effectiveWeight.ts';
 import { sharingAt } from '../../allocator/sharingAt.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
@@ -97,7 +97,8 @@ function isStepDue({ former, isEdited, halfLifeMs, nowMs }: LevelInput): boolean
 
 /**
  * Returns a function that expresses amounts as a fraction of what the parent divides: the pool, or
- * the parent's entitlement. If that has shrunk below the children's past use, their use is the whole.
+ * the parent's entitlement. If that has shrunk below the children's usage history, their use is the
+ * whole.
  */
 function partsOfParent({ book, parent }: LevelInput, usedByAll: Resources) {
   const { capacity, fairnessExclude } = book.entitlements.input;

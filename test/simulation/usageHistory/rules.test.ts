@@ -10,10 +10,10 @@ import {
   on,
   PLAIN,
   POOLS,
-  pastUseOf,
   play,
   role,
   stage,
+  usageHistoryOf,
 } from './scene.ts';
 
 afterEach(() => expect(stage.close([]).violations).toEqual([]));
@@ -71,7 +71,7 @@ test.each([
         spec: { sharing: { halfLifeSeconds: null } },
       }),
     ).toBe('4:4');
-    expect(pastUseOf('org-b')).toBeUndefined();
+    expect(usageHistoryOf('org-b')).toBeUndefined();
   },
 );
 
@@ -99,7 +99,7 @@ test('a half-life of a day does not count the last minutes as a busy day', async
     name: 'org',
     spec: { sharing: { halfLifeSeconds: 86_400 } },
   });
-  expect(pastUseOf('org-a')?.[0]?.used).toBe('0.1%');
+  expect(usageHistoryOf('org-a')?.[0]?.used).toBe('0.1%');
 });
 
 test('three equal roles do not pass the odd task around', async () => {
@@ -111,10 +111,9 @@ test('three equal roles do not pass the odd task around', async () => {
 
 test('use counts in the pool where a flexible task runs', async () => {
   await begin(FAIR, ...POOLS, job('a'));
-  expect(pastUseOf('a')?.map(({ name, used }) => `${name} ${Number.parseInt(used, 10)}`)).toEqual([
-    'x 48',
-    'y 48',
-  ]);
+  expect(
+    usageHistoryOf('a')?.map(({ name, used }) => `${name} ${Number.parseInt(used, 10)}`),
+  ).toEqual(['x 48', 'y 48']);
 });
 
 test('what-if previews reclaim by the same weights', async () => {

@@ -2,7 +2,10 @@ import { formatShare } from './dominantShare.ts';
 /** The bounds of `sharing.halfLifeSeconds`: a minute and 90 days. */
 export const HALF_LIFE_SECONDS = { min: 60, max: 7_776_000 } as const;
 
-/** The past use of a role in one pool. `used` and `due` are fractions of what its parent divides. */
+/**
+ * The usage history of a role in one pool. `used` and `due` are fractions of what its parent
+ * divides.
+ */
 export interface PastShare {
   readonly used: number;
   /** The part by weight among the siblings with recent demand. It is 0 without such demand. */
@@ -11,7 +14,7 @@ export interface PastShare {
   readonly factor: number;
 }
 
-/** Past use by pool and path. A role's own tasks have the path `role/.`. */
+/** Usage history by pool and path. A role's own tasks have the path `role/.`. */
 export type PastShares = ReadonlyMap<string, ReadonlyMap<string, PastShare>>;
 
 /** `used` and `due` in thousandths at even intervals, oldest first. Null where no operator ran. */
@@ -23,7 +26,7 @@ export interface PastSeries {
 }
 
 /** The answer of the operator's `GET /api/past-use`. */
-export interface PastUseView {
+export interface UsageHistoryView {
   readonly pools: readonly (PastShare & {
     readonly pool: string;
     readonly halfLifeMs: number;
@@ -31,7 +34,7 @@ export interface PastUseView {
   })[];
 }
 
-/** Formats past use as a row of a Role's status. */
+/** Formats usage history as a row of a Role's status. */
 export const formatPastShare = ({
   pool,
   used,

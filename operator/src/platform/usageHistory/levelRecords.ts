@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Resources } from '../../../../common/model/resources.ts';
 import { parseJson } from '../../../../common/schema/parseJson.ts';
 
-export const PAST_USE_MAP = 'mezzo-past-use';
+export const USAGE_HISTORY_MAP = 'mezzo-past-use';
 /** A ConfigMap holds 1 MiB. */
 const MAX_BYTES = 900_000;
 

@@ -6,8 +6,15 @@ import type { Ledger } from './ledger.ts';
 import { NONE } from './roleTree.ts';
 import type { Shares } from './shareTable.ts';
 
-/** Sets the factors of weights, and the past use by which the sorter orders roles with equal shares. */
-export function enterPastUse(ledger: Ledger, use: AverageUse, specs: readonly RoleSpec[]): void {
+/**
+ * Sets the factors of weights, and the usage history by which the sorter orders roles with equal
+ * shares.
+ */
+export function enterUsageHistory(
+  ledger: Ledger,
+  use: AverageUse,
+  specs: readonly RoleSpec[],
+): void {
   const { roles, pools } = ledger;
   const byCount = aboveExternalClients(ledger);
   const enter = (shares: Shares, row: number, average: Resources, factor = 0): void => {
@@ -31,8 +38,8 @@ export function enterPastUse(ledger: Ledger, use: AverageUse, specs: readonly Ro
 
 /**
  * Returns the rows below which an external framework wants offers. Their children keep Mesos's
- * order by number of offers: a framework that always declines has no past use, and would win every
- * tie.
+ * order by number of offers: a framework that always declines has no usage history, and would win
+ * every tie.
  */
 function aboveExternalClients({ frameworks, clients, roles }: Ledger): ReadonlySet<number> {
   const rows = new Set<number>();

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { PastUseView } from '../../../../common/model/pastUse.ts';
+import type { UsageHistoryView } from '../../../../common/model/usageHistory.ts';
 import { percentText } from '../../../words/numbers.ts';
 import { durationText } from '../../../words/times.ts';
 import { shownTheme } from '../../app/theme.ts';
@@ -13,7 +13,7 @@ import { Clock } from '../../parts/time.tsx';
 const figuresText = (used: number, due: number): string =>
   `${percentText(used)} used, ${percentText(due)} due`;
 
-function Chart({ pool, used, due, factor, series }: PastUseView['pools'][number]) {
+function Chart({ pool, used, due, factor, series }: UsageHistoryView['pools'][number]) {
   const place = useRef<HTMLDivElement>(null);
   /** Index of the value under the pointer. */
   const [point = -1, setPoint] = useState<number>();
@@ -23,8 +23,9 @@ function Chart({ pool, used, due, factor, series }: PastUseView['pools'][number]
     let end = (): void => undefined;
     let isHere = true;
     const draw = async (): Promise<void> => {
-      const { plotPastUse } = await import('../../parts/chart/plot.ts');
-      if (isHere && isDrawn && place.current) end = plotPastUse(place.current, series, setPoint);
+      const { plotUsageHistory } = await import('../../parts/chart/plot.ts');
+      if (isHere && isDrawn && place.current)
+        end = plotUsageHistory(place.current, series, setPoint);
     };
     draw().catch(suggestReload);
     return () => {
@@ -57,9 +58,9 @@ function Chart({ pool, used, due, factor, series }: PastUseView['pools'][number]
   );
 }
 
-/** Plots a role's past use against what was due, in each pool. */
-export function PastUse({ role }: { readonly role: string }) {
-  const answer = useLoaded<PastUseView>(`api/past-use?role=${encodeURIComponent(role)}`, {
+/** Plots a role's usage history against what was due, in each pool. */
+export function UsageHistory({ role }: { readonly role: string }) {
+  const answer = useLoaded<UsageHistoryView>(`api/past-use?role=${encodeURIComponent(role)}`, {
     everyMs: 60_000,
   });
   return (

@@ -1,5 +1,4 @@
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
-import type { PastShares } from '../../../common/model/pastUse.ts';
 import { DEFAULT_POOL } from '../../../common/model/pools.ts';
 import {
   add,
@@ -11,6 +10,7 @@ import {
   times,
 } from '../../../common/model/resources.ts';
 import { parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import type { PastShares } from '../../../common/model/usageHistory.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { HalfLives } from '../allocator/sharingAt.ts';
@@ -112,7 +112,7 @@ export class Accounts {
  * own tasks that role's. Only the accounts of levels with a half-life survive a restart.
  * A task counts in the present pool of its node, or in the last one if the node is gone.
  */
-export class PastUse {
+export class UsageHistory {
   /** Accounts by pool and role path. `subtrees` includes the roles below; `roles` does not. */
   readonly subtrees: Accounts;
   readonly roles: Accounts;
