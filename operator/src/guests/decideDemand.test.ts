@@ -10,8 +10,8 @@ import { taskViewOf } from '../tasks/taskView.ts';
 import type { ClaimsVerdict } from '../workloads/claims/decideClaims.ts';
 import { type DemandFacts, decideDemand, decideStartingMembers } from './decideDemand.ts';
 import { decideGuestGang, type GuestGangFacts } from './decideGuestGang.ts';
+import { decideQueueEntries } from './decideQueueEntries.ts';
 import { decideSuccession, type Owner } from './decideSuccession.ts';
-import { decideTickets } from './decideTickets.ts';
 import type { GangShortage } from './rules/excess.ts';
 import type { GuestPod } from './rules/members.ts';
 import { needsOf } from './rules/needs.ts';
@@ -55,7 +55,7 @@ function demandOf({
     owner: deployment,
   });
   const promised = facts?.promised ?? new Map();
-  const numbers = decideTickets({
+  const numbers = decideQueueEntries({
     members,
     former: new Map(),
     promised,
@@ -103,7 +103,7 @@ function demandOf({
   return decideStartingMembers(
     forGang,
     { ...numbers, gang: decideGuestGang(forGang) },
-    (gang, tickets) => decideDemand({ ...shared, gang, tickets, bounds: gang && bounds, ...facts }),
+    (gang, entries) => decideDemand({ ...shared, gang, entries, bounds: gang && bounds, ...facts }),
   );
 }
 

@@ -71,7 +71,7 @@ export class PodSetReports {
    */
   reportGated(queue: PodSetQueue, status: PodSetStatus, isAsked: boolean) {
     const { scheduler, clock, coming, pace } = this.#options;
-    const [oldest] = queue.tickets.values();
+    const [oldest] = queue.entries.values();
     if (oldest === undefined) return undefined;
     const nowMs = clock.nowMs();
     if (coming().length > 0) this.#busyAtMs = nowMs;
@@ -95,14 +95,14 @@ export class PodSetReports {
     const summary = isGeneral ? message : `Pod ${pods[0]?.metadata.name}: ${message}`;
     const position = heldBack && scheduler.positionOf(queue.key);
     const pending = {
-      instances: queue.tickets.size,
+      instances: queue.entries.size,
       since: isoTime(oldest.sinceMs),
       summary: summary.slice(0, MAX_SUMMARY),
       ...(heldBack && { heldBack: heldBack.map((row) => ({ ...row })) }),
       ...(position !== undefined && { position: roundedPosition(position) }),
     };
     const explained = reported.reduce((sum, each) => sum + each.pods.length, 0);
-    const isLasting = explained === queue.tickets.size && reported.every((each) => each.isLasting);
+    const isLasting = explained === queue.entries.size && reported.every((each) => each.isLasting);
     const lastsMs = isLasting ? dueMs.reduce((first, ms) => Math.min(first, ms)) : undefined;
     return { reason, pending, lastsMs };
   }

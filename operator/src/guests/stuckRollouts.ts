@@ -83,11 +83,11 @@ export class StuckRollouts {
   readonly noteOn = ({ deployment }: Rollout): string | undefined =>
     this.#notes.get(attemptOf(deployment));
 
-  readonly makeRoom = async ({ key, rollout, pending, tickets }: PodSetQueue): Promise<void> => {
+  readonly makeRoom = async ({ key, rollout, pending, entries }: PodSetQueue): Promise<void> => {
     if (rollout === undefined) return;
     const nowMs = this.#options.clock.nowMs();
     const due = pending.filter(
-      ({ task }) => nowMs - (tickets.get(task.gatedUid ?? '')?.seenMs ?? nowMs) >= PATIENCE_MS,
+      ({ task }) => nowMs - (entries.get(task.gatedUid ?? '')?.seenMs ?? nowMs) >= PATIENCE_MS,
     );
     if (due.length === 0 || this.#justTried.get(key)) return;
     this.#justTried.set(key, true, PATIENCE_MS);

@@ -5,7 +5,7 @@ import type { ClaimsVerdict } from '../workloads/claims/decideClaims.ts';
 import { gatherJobPolicy } from '../workloads/gatherJobPolicy.ts';
 import { type DemandFacts, decideDemand, type PodSetDemand } from './decideDemand.ts';
 import { decideGuestGang } from './decideGuestGang.ts';
-import { decideTickets } from './decideTickets.ts';
+import { decideQueueEntries } from './decideQueueEntries.ts';
 import { gatherGangBounds } from './gatherGangBounds.ts';
 import type { ReadTools } from './guestTools.ts';
 import { CONCURRENT_READS, gatherClaimsOf } from './podSetQueues.ts';
@@ -40,7 +40,7 @@ export function supposeDemand(
   };
   const gang = decideGuestGang({ ...facts, promised: 0 });
   const bounds = gang && gatherGangBounds(world, gang, facts);
-  return decideDemand({ ...facts, ...decideTickets(facts), gang, bounds });
+  return decideDemand({ ...facts, ...decideQueueEntries(facts), gang, bounds });
 }
 
 const WITHOUT_HISTORY = {

@@ -96,7 +96,7 @@ export class UnboundGuests {
   };
 
   /** Admits the Pods of other schedulers without an agent, as far as their role's limits allow. */
-  readonly passOn = ({ blocked, tickets, unbound: earlier }: PodSetQueue): Promise<void> => {
+  readonly passOn = ({ blocked, entries, unbound: earlier }: PodSetQueue): Promise<void> => {
     const { launcher, clock, consumption } = this.#options;
     const due = [...blocked.keys()].filter((pod) => blocked.get(pod) === AWAITS_QUOTA);
     if (due.length === 0) return Promise.resolve();
@@ -108,7 +108,7 @@ export class UnboundGuests {
     for (const pod of due.filter((each) => !isAdmitting(each))) {
       const task = taskViewOf(pod);
       if (!fitsLimits(limits, task)) break;
-      const { instance = 0 } = tickets.get(uidOf(pod)) ?? {};
+      const { instance = 0 } = entries.get(uidOf(pod)) ?? {};
       const { group } = needsOf(pod);
       // Pods without a node are charged in the default pool, but may be bound in any other.
       const hasQuota = (pool: string): boolean =>

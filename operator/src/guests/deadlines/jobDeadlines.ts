@@ -51,9 +51,9 @@ export class JobDeadlines {
     this.#seenRunningMs = new ExpiringCache(options.clock, MAX_JOBS);
   }
 
-  readonly extend = async ({ tickets, members }: PodSetQueue): Promise<void> => {
+  readonly extend = async ({ entries, members }: PodSetQueue): Promise<void> => {
     const seenBy = this.#options.clock.nowMs() - FIRST_PENDING_REPORT_MS;
-    const waiting = [...tickets.values()].flatMap(({ pod, seenMs }) =>
+    const waiting = [...entries.values()].flatMap(({ pod, seenMs }) =>
       seenMs <= seenBy && controllerOf(pod)?.kind === BATCH_JOBS.kind ? pod : [],
     );
     await tryEach(

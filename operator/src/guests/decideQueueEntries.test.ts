@@ -2,17 +2,17 @@ import { expect, test } from '@jest/globals';
 import { gangMember, partOf } from '../../../test/support/guestGang.ts';
 import { type GuestShape, guestPod } from '../../../test/support/guestPod.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
+import { decideQueueEntries, type QueueEntryFacts } from './decideQueueEntries.ts';
 import type { OfferedVacancy } from './decideSuccession.ts';
-import { decideTickets, type TicketFacts } from './decideTickets.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
 
 const gated = (name: string, seconds: number, shape: GuestShape = {}) =>
   guestPod(name, 'gated', { createdMs: seconds * 1000, ...shape });
 const [A, B] = [gated('a', 10), gated('b', 20)];
 const holding = (instance: number) => ({ guest: { instance } });
-const had = (...tickets: [GuestPod, number][]) =>
+const had = (...entries: [GuestPod, number][]) =>
   new Map(
-    tickets.map(([pod, instance], at) => [
+    entries.map(([pod, instance], at) => [
       pod.metadata.name,
       { pod, instance, sinceMs: (at + 1) * 1000, seenMs: 0 },
     ]),
@@ -37,7 +37,7 @@ const MEMBER = gangMember('a', 'gated', { size: 2 });
 const NUMBERED = gated('db-1', 10, { owner: 'StatefulSet/db', ...holding(1) });
 
 // biome-ignore format: a table
-test.each<Partial<TicketFacts> & { when: string; pods: GuestPod[]; queue: string }>([
+test.each<Partial<QueueEntryFacts> & { when: string; pods: GuestPod[]; queue: string }>([
   { when: 'Pods are new', pods: [B, gated('c', 10), A], queue: 'a 0 at 10, c 1 at 10, b 2 at 20' },
   { when: 'a creation time is in the future', pods: [gated('a', 500)], queue: 'a 0 at 100' },
   { when: 'live Pods have numbers', pods: [A, guestPod('r', 'ready', holding(0)), guestPod('l', 'leaving', holding(1)), guestPod('e', 'failed', holding(2))], queue: 'a 2 at 10' },
@@ -65,7 +65,7 @@ test.each<Partial<TicketFacts> & { when: string; pods: GuestPod[]; queue: string
   { when: 'a Pod has an ordinal', pods: [NUMBERED], vacancies: [vacancy(8, [NUMBERED])], queue: 'db-1 1 at 10' },
 ])('if $when, the queue is: $queue', ({ pods, queue, ...facts }) => {
   const nothing = { former: had(), promised: promised(), parts: new Map(), vacancies: [], admitting: new Set<string>(), vacated: [] };
-  const { tickets, vacated } = decideTickets({ ...nothing, members: membersAmong(pods), nowMs: 100_000, ...facts });
-  expect(Array.from(tickets, ([uid, { instance, sinceMs }]) => `${uid} ${instance} at ${sinceMs / 1000}`).join(', ')).toBe(queue);
+  const { entries, vacated } = decideQueueEntries({ ...nothing, members: membersAmong(pods), nowMs: 100_000, ...facts });
+  expect(Array.from(entries, ([uid, { instance, sinceMs }]) => `${uid} ${instance} at ${sinceMs / 1000}`).join(', ')).toBe(queue);
   expect(vacated).toEqual([]);
 });

@@ -7,7 +7,7 @@ import type { GuestPod, Members } from './rules/members.ts';
 import { ordinalOf } from './rules/owners.ts';
 
 /** The place of a gated Pod in the queue. */
-export interface Ticket {
+export interface QueueEntry {
   readonly pod: GuestPod;
   /** The number by which room is held for it. */
   readonly instance: number;
@@ -17,10 +17,10 @@ export interface Ticket {
   readonly seenMs: number;
 }
 
-export interface TicketFacts {
+export interface QueueEntryFacts {
   readonly members: Members;
-  /** The tickets of the last decision, by Pod uid. */
-  readonly former: ReadonlyMap<string, Ticket>;
+  /** The entries of the last decision, by Pod uid. */
+  readonly former: ReadonlyMap<string, QueueEntry>;
   /** The numbers for which stored records hold room, each with its Pod's name if that is stored. */
   readonly promised: ReadonlyMap<number, string | undefined>;
   /** Those of these numbers whose room is only being accumulated. */
@@ -38,9 +38,9 @@ export interface TicketFacts {
   readonly nowMs: number;
 }
 
-export interface Tickets {
+export interface NumberedQueue {
   /** By Pod uid, in the order of the queue. */
-  readonly tickets: ReadonlyMap<string, Ticket>;
+  readonly entries: ReadonlyMap<string, QueueEntry>;
   readonly vacated: readonly number[];
   /** Takes a free number: one with room for the part, a promised one, a failed Pod's, or the lowest. */
   readonly unused: (part: string | undefined) => number;
@@ -50,11 +50,11 @@ export interface Tickets {
  * Numbers the gated Pods of a PodSet. Held room and the place in the queue belong to the set, so a
  * new Pod takes those of a Pod that was deleted or only expected, and a new leader needs no memory.
  */
-export function decideTickets(facts: TicketFacts): Tickets {
+export function decideQueueEntries(facts: QueueEntryFacts): NumberedQueue {
   const { members, former, promised, vacated, nowMs } = facts;
   const used = new Set([...members.staying, ...members.leaving].map(({ guest }) => guest.instance));
   const byName = new Map(Array.from(promised, ([instance, name]) => [name, instance]));
-  const [kept, added]: [Ticket[], Ticket[]] = [[], []];
+  const [kept, added]: [QueueEntry[], QueueEntry[]] = [[], []];
   for (const pod of members.gated) {
     const { uid = '', name, creationTimestamp } = pod.metadata;
     const known = former.get(uid);
@@ -71,15 +71,15 @@ export function decideTickets(facts: TicketFacts): Tickets {
   }
   const heirs = added
     .sort(byAge)
-    .map((ticket, at) => ({ ...ticket, sinceMs: vacated[at] ?? ticket.sinceMs }));
+    .map((entry, at) => ({ ...entry, sinceMs: vacated[at] ?? entry.sinceMs }));
   const waiting = inVacancies([...kept, ...heirs].sort(byAge), facts);
   const unused = unusedNumbers(facts, used, waiting);
-  const partOf = ({ pod }: Ticket) => (facts.parts.size === 0 ? undefined : partNameOf(pod));
-  const queue = waiting.map((ticket) =>
-    ticket.instance === NO_INSTANCE ? { ...ticket, instance: unused(partOf(ticket)) } : ticket,
+  const partOf = ({ pod }: QueueEntry) => (facts.parts.size === 0 ? undefined : partNameOf(pod));
+  const queue = waiting.map((entry) =>
+    entry.instance === NO_INSTANCE ? { ...entry, instance: unused(partOf(entry)) } : entry,
   );
-  const tickets = new Map(queue.map((ticket) => [ticket.pod.metadata.uid ?? '', ticket]));
-  return { tickets, vacated: vacated.slice(heirs.length), unused };
+  const entries = new Map(queue.map((entry) => [entry.pod.metadata.uid ?? '', entry]));
+  return { entries, vacated: vacated.slice(heirs.length), unused };
 }
 
 /**
@@ -87,37 +87,37 @@ export function decideTickets(facts: TicketFacts): Tickets {
  * A Pod exchanges room that is still being accumulated for a whole vacancy, and leaves it to the
  * next Pod.
  */
-function inVacancies(queue: readonly Ticket[], facts: TicketFacts): readonly Ticket[] {
+function inVacancies(queue: readonly QueueEntry[], facts: QueueEntryFacts): readonly QueueEntry[] {
   const { vacancies, promised, admitting } = facts;
   if (vacancies.length === 0) return queue;
   const takers = new Map(vacancies.map((vacancy) => [vacancy.instance, new Set(vacancy.takers)]));
   const partial = new Set(facts.partial);
-  const accumulates = ({ pod, instance }: Ticket) => partial.has(instance) && !pod.guest.gang;
-  const isFixed = (ticket: Ticket): boolean =>
-    ordinalOf(ticket.pod) !== undefined ||
-    (promised.has(ticket.instance) && !accumulates(ticket)) ||
-    admitting.has(ticket.pod.metadata.uid);
-  const checked = queue.map((ticket) =>
-    !isFixed(ticket) && takers.get(ticket.instance)?.has(ticket.pod) === false
-      ? { ...ticket, instance: NO_INSTANCE }
-      : ticket,
+  const accumulates = ({ pod, instance }: QueueEntry) => partial.has(instance) && !pod.guest.gang;
+  const isFixed = (entry: QueueEntry): boolean =>
+    ordinalOf(entry.pod) !== undefined ||
+    (promised.has(entry.instance) && !accumulates(entry)) ||
+    admitting.has(entry.pod.metadata.uid);
+  const checked = queue.map((entry) =>
+    !isFixed(entry) && takers.get(entry.instance)?.has(entry.pod) === false
+      ? { ...entry, instance: NO_INSTANCE }
+      : entry,
   );
   const taken = new Set(checked.map(({ instance }) => instance));
   const open = [...new Map(vacancies.map((each) => [each.instance, each])).values()].filter(
     ({ instance }) => !taken.has(instance),
   );
   const left: number[] = [];
-  return checked.map((ticket) => {
-    if (isFixed(ticket) || takers.has(ticket.instance)) return ticket;
+  return checked.map((entry) => {
+    if (isFixed(entry) || takers.has(entry.instance)) return entry;
     const at = open.findIndex(
       (each) =>
-        takers.get(each.instance)?.has(ticket.pod) &&
-        (!accumulates(ticket) || isWholeFor(ticket.pod, each)),
+        takers.get(each.instance)?.has(entry.pod) &&
+        (!accumulates(entry) || isWholeFor(entry.pod, each)),
     );
     const [vacancy] = at < 0 ? [] : open.splice(at, 1);
-    if (vacancy && accumulates(ticket)) left.push(ticket.instance);
-    const instance = vacancy?.instance ?? (accumulates(ticket) ? undefined : left.shift());
-    return instance === undefined ? ticket : { ...ticket, instance };
+    if (vacancy && accumulates(entry)) left.push(entry.instance);
+    const instance = vacancy?.instance ?? (accumulates(entry) ? undefined : left.shift());
+    return instance === undefined ? entry : { ...entry, instance };
   });
 }
 
@@ -127,14 +127,14 @@ const isWholeFor = (
   { old, heir, isUnusable, isRoomless }: OfferedVacancy,
 ): boolean => !isUnusable && !isRoomless && (heir !== undefined || fitsIn(pod, old));
 
-const byAge = (left: Ticket, right: Ticket): number =>
+const byAge = (left: QueueEntry, right: QueueEntry): number =>
   left.sinceMs - right.sinceMs || comparePaths(left.pod.metadata.name, right.pod.metadata.name);
 
 function unusedNumbers(
-  { promised, parts, vacancies, members, failed = [] }: TicketFacts,
+  { promised, parts, vacancies, members, failed = [] }: QueueEntryFacts,
   used: ReadonlySet<number>,
-  waiting: readonly Ticket[],
-): Tickets['unused'] {
+  waiting: readonly QueueEntry[],
+): NumberedQueue['unused'] {
   const taken = new Set(waiting.map(({ instance }) => instance));
   // The old Pod of a vacancy may still have its number.
   const vacant = vacancies.flatMap(({ instance }) => (parts.has(instance) ? instance : []));
