@@ -1,6 +1,8 @@
 /**
- * What a task means to its owner. Within a role, tier and priority, a higher grade is entitled first
- * and evicted last. `tasks/essential.ts` assigns the grades.
+ * A task's grade says how much its owner would lose if the task were evicted. Within a role, tier
+ * and priority, a higher grade is entitled first and evicted last. For example, one of ten replicas
+ * of a web server is `spare`, and the only replica is `essential`. `tasks/essential.ts` assigns the
+ * grades.
  */
 export const GRADE = {
   spare: 0,

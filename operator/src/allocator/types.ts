@@ -21,8 +21,13 @@ export interface AgentReservation {
 }
 
 /**
- * The group of agents in which an agent backs guarantees. `none` is for agents that take no new
- * tasks until they are repaired or reopened.
+ * Says how an agent's free resources count when the allocator keeps room free for unmet guarantees.
+ * `untainted` agents count first, because every task can use them. `tainted` agents count only for
+ * the part of the guarantees that exceeds all untainted capacity. `none` is for agents that take no
+ * new tasks until they are repaired or reopened.
+ *
+ * Example: the guarantees sum to 10 CPUs, and the untainted agents have 8. Then at most 2 CPUs stay
+ * free on tainted agents.
  */
 export type Backing = 'untainted' | 'tainted' | 'none';
 

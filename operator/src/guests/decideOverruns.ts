@@ -60,7 +60,12 @@ export function decideOverruns<T extends Growth>(
   return overruns;
 }
 
-/** A limit that a growth still passes. */
+/**
+ * A limit that a role still exceeds because of a Pod that Mezzo does not stop. The role repays the
+ * debt with other Pods. For example, a protected database is resized from 2 to 4 CPUs in a role
+ * that is at its limit. The database stays, and Mezzo evicts other Pods of the role that use 2
+ * CPUs.
+ */
 interface Debt {
   /** A clause that names the limit. */
   readonly overrun: string;

@@ -1,7 +1,12 @@
 import { CAUSES, type Replacement } from './replacement.ts';
 import type { Entry, Instance } from './replacementTable.ts';
 
-/** The room that a guest has left to its successor. */
+/**
+ * The room of a guest that has been stopped, which Mezzo holds for the Pod that will replace it.
+ * For example, a Deployment deletes an old Pod of 2 CPUs in a rollout, and creates the new Pod a
+ * moment later. In between, those 2 CPUs are a vacancy, and other pending work cannot start in
+ * them.
+ */
 export interface Vacancy extends Instance, Pick<Replacement, 'old' | 'heir' | 'isForRollout'> {
   readonly isRoomless?: boolean;
   readonly isUnusable?: boolean;
