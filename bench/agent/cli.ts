@@ -103,7 +103,7 @@ async function measure({
 }: FlagValues<typeof FLAGS>): Promise<object> {
   const folder = await mkdtemp(join(tmpdir(), 'mezzo-bench-agent-'));
   const revocable = await nodeOf(pods, folder);
-  const borrowers = revocable.map((uid) => ({ uid, terminating: false }));
+  const borrowers = revocable.map((uid) => ({ uid, terminating: false, cpuMillis: 100 }));
   const authority = await createAuthority('bench');
   const pair = await issue(authority, { commonName: 'kube', hosts: ['127.0.0.1'] });
   const kube = await startServer({}, tls ? pair : undefined);

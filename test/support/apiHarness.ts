@@ -185,7 +185,7 @@ export class ApiHarness {
         onReport: (report) => this.reports.push(report),
         onLending: (report) => {
           this.lending.push(report);
-          return { borrowers: [{ uid: 'aaaaaaaa', terminating: false }] };
+          return { borrowers: [{ uid: 'aaaaaaaa', terminating: false, cpuMillis: 100 }] };
         },
       },
       ...options,

@@ -3,7 +3,6 @@ import { expect, test } from '@jest/globals';
 import { CHECKS, decideReport } from '../../cli/src/doctor/decideReport.ts';
 import { describeReport } from '../../cli/src/doctor/describeReport.ts';
 import type { Facts } from '../../cli/src/doctor/facts.ts';
-import { templateOf } from '../../cli/src/doctor/gather/gatherTemplates.ts';
 import { podFactOf } from '../../cli/src/doctor/podFact.ts';
 import type { Grant } from '../../cli/src/doctor/rbac.ts';
 import { contentsOf } from '../../cli/src/doctor/releaseContents.ts';
@@ -131,35 +130,6 @@ const borrowerUsing = (mem: string) => ({
   taskUse: [{ namespace: 'shop', name: 'web-1', allocated: { mem: '32Mi' }, used: { mem } }],
 });
 const SCALED = { cpuScalers: [{ name: 'web', title: 'Deployment shop/web' }] };
-
-const OF_OLD_OPERATOR = { roles: [{ ...role(), status: { observedGeneration: 1 } }] };
-function owning(kind: string, podSpec: object, status = {}, namespace = 'shop') {
-  const containers = [{ name: 'a', resources: { requests: { cpu: '1' } } }];
-  const spec = { template: { spec: { containers, ...podSpec } } };
-  const owner = { metadata: { namespace, name: 'logs' }, spec, status };
-  return { ...OF_OLD_OPERATOR, templates: [templateOf(kind, owner as never) ?? []].flat() };
-}
-
-const REPLICA = { service: 'web', labels: {}, isReady: true, sinceMs: 0, cause: undefined };
-/** Role `shop` runs one service beside another role's waiting work. */
-const atShare = (count: number, cpus = '1') => ({
-  roles: [
-    {
-      ...role(),
-      status: { observedGeneration: 1, allocated: { cpus: '1' }, entitlement: { cpus } },
-    },
-  ],
-  pods: Array.from({ length: count }, () => pod({ recordedRole: 'shop', replica: REPLICA })),
-  work: [work({ roles: ['lab'], ...waiting(0) })],
-});
-
-test.each([
-  ['can spare a replica', atShare(2)],
-  ['has capacity in its share', atShare(1, '2')],
-  ['has no rival', { ...atShare(1), work: [] }],
-])('does not warn before an upgrade of a role that %s', (_name, change) => {
-  expect(describeReport(reportOn(change))).not.toContain('ShareFilledByProtectedPods');
-});
 
 const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] = [
   ['NotInstalled', { releases: [], leaders: [], parts: [], policies: [] }],
@@ -297,10 +267,6 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
       work: [work({ kind: 'AdhocJob', roles: ['misc'] })],
     },
   ],
-  ['GatedAfterUpgrade', owning('DaemonSet', {})],
-  ['GatedAfterUpgrade', owning('Deployment', { priorityClassName: 'system-cluster-critical' })],
-  ['ManagedAfterUpgrade', { ...OF_OLD_OPERATOR, ...lab({ labels: { 'mezzo.dev/stage': 'lab' } }) }],
-  ['ShareFilledByProtectedPods', atShare(1)],
   ['PolicyMissing', { policies: HEALTHY.policies.slice(1) }],
   ['PoliciesLapsed', { grants: HEALTHY.grants.slice(1) }],
   [
@@ -374,11 +340,6 @@ test.each<[string, Partial<Facts>]>([
   ['a Deployment without Pods outside Mezzo', empty(9, 'exceeded quota', 'other')],
   ['a Pod that names its own role', podIn('default', {}, { 'mezzo.dev/role': 'shop' })],
   ['a Pod without a role that does not run', podIn('default', { nodeName: '' })],
-  ['a DaemonSet on the network of its host', owning('DaemonSet', { hostNetwork: true })],
-  ['a DaemonSet with a hostPath', owning('DaemonSet', { volumes: [{ hostPath: { path: '/' } }] })],
-  ['a DaemonSet outside Mezzo', owning('DaemonSet', {}, {}, 'other')],
-  ['a DaemonSet after the upgrade', { ...owning('DaemonSet', {}), roles: HEALTHY.roles }],
-  ['an ordinary Deployment before the upgrade', owning('Deployment', {})],
   ['a quiet watch', health({ watches: { nodes: 150 } })],
   ['a node that is down', agents('NodeNotReady')],
   ['a node agent that has just started', agents('NoData')],
@@ -500,22 +461,3 @@ test('does not say that Pods stay gated in a namespace that keeps its deleted Ro
   expect(describeReport(reportOn(named))).toContain('UnknownRole');
   expect(describeReport(reportOn({ ...named, quotas: kept }))).not.toContain('UnknownRole');
 });
-
-test.each([
-  ['8', 3, undefined],
-  ['12', 3, '12'],
-  ['7', 5, '9'],
-])(
-  'with %s of 8 CPUs used, 3 Pods of a DaemonSet on %i nodes need the limit %s',
-  (cpus, nodes, limit) => {
-    const counts = { desiredNumberScheduled: nodes, currentNumberScheduled: 3 };
-    const quotas = [{ ...quota(), status: { consumed: { cpus } } }];
-    const [found] =
-      reportOn({ ...owning('DaemonSet', {}, counts), quotas }).findings[0]?.cases ?? [];
-    expect(found?.detail).toContain(limit ? 'is too low' : 'are high enough');
-    expect(found?.command).toBe(
-      limit &&
-        `kubectl patch mquota shop --type=merge -p '{"spec":{"limits":{"cpus":"${limit}"}}}'`,
-    );
-  },
-);

@@ -3,13 +3,13 @@ import type { Borrowers } from './types.ts';
 
 /**
  * Parses the revocable Pods from the operator's response. Returns undefined if the response is
- * invalid. If it has no sizes, all borrowers are equal.
+ * invalid.
  */
 export function borrowersIn(answer: string): Borrowers | undefined {
   try {
     const { borrowers } = JSON.parse(answer) as LendingAnswer;
     return new Map(
-      borrowers.map(({ uid, terminating, cpuMillis = 1 }) => [uid, { terminating, cpuMillis }]),
+      borrowers.map(({ uid, terminating, cpuMillis }) => [uid, { terminating, cpuMillis }]),
     );
   } catch {
     return undefined;

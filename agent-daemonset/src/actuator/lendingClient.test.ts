@@ -9,7 +9,7 @@ import type { Borrowers, EvictionRequest } from './types.ts';
 
 const BORROWER = 'aaaaaaaa-1';
 const NEED: EvictionRequest = { kind: 'memory', availableBytes: 5 };
-const ANSWER = JSON.stringify({ borrowers: [{ uid: BORROWER, terminating: false }] });
+const ANSWER = JSON.stringify({ borrowers: [{ uid: BORROWER, terminating: false, cpuMillis: 100 }] });
 
 function talkTo(answer: (count: number) => SendOutcome) {
   const clock = new FakeClock();
@@ -54,7 +54,7 @@ test('polls the operator every ten seconds, and immediately when a new Pod appea
   const { sent, learned, pass } = talkTo(() => accepted);
   await pass(30_000);
   expect(sent).toEqual([{ node: 'node-1' }, { node: 'node-1' }, { node: 'node-1' }]);
-  expect(learned[0]).toEqual(new Map([[BORROWER, { terminating: false, cpuMillis: 1 }]]));
+  expect(learned[0]).toEqual(new Map([[BORROWER, { terminating: false, cpuMillis: 100 }]]));
   await pass(1000, [BORROWER]);
   expect(sent).toHaveLength(4);
   await pass(5000, [BORROWER]);

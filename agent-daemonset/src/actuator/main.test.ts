@@ -48,7 +48,7 @@ beforeEach(async () => {
   asked = [];
   operator = createServer((request, response) => {
     request.on('data', (part: Buffer) => asked.push(part.toString()));
-    const borrowers = [{ uid: BESTEFFORT_UID, terminating: false }];
+    const borrowers = [{ uid: BESTEFFORT_UID, terminating: false, cpuMillis: 100 }];
     request.on('end', () => response.end(JSON.stringify({ borrowers })));
   });
   operator.listen(0, '127.0.0.1');

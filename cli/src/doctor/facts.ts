@@ -1,4 +1,3 @@
-import type { Resources } from '../../../common/model/resources.ts';
 import type { Unheeded } from '../../../common/schema/decideUnheeded.ts';
 import type { OperatorHealth } from '../../../common/schema/http/operatorHealth.ts';
 import type { DisruptionBudget } from '../../../common/schema/kubeObjects.ts';
@@ -109,10 +108,7 @@ export interface EmptyOwner extends Pick<Work, 'title' | 'namespace'> {
 }
 
 /** The Pod template of a Deployment, StatefulSet, DaemonSet or Kubernetes CronJob, or of a Job with `unheeded` settings. */
-export interface Template extends Pick<PodFact, 'title' | 'namespace' | 'role' | 'unheeded'> {
-  /** Set if its Pods got no gate in 0.6.0, and get one in a managed namespace now. */
-  readonly newlyGated?: { readonly requests: Resources; readonly missingPods: number } | undefined;
-}
+export type Template = Pick<PodFact, 'title' | 'namespace' | 'role' | 'unheeded'>;
 
 /** An admission policy of the release. It has no effect without its binding. */
 export interface Policy {

@@ -37,8 +37,8 @@ interface JobUse extends ResourceUsage {
 interface TaskUse extends ResourceUsage {
   readonly namespace: string;
   readonly name: string;
-  /** `kind/namespace/name`; an old operator omits it for a task of a framework. */
-  readonly job?: string;
+  /** `kind/namespace/name` of its job, owner or framework. */
+  readonly job: string;
   readonly agent: string;
 }
 
@@ -189,7 +189,7 @@ async function topTasks({ call, order, name }: TopRequest): Promise<Answer> {
 function isOfJob(name: string): (task: TaskUse) => boolean {
   const plain = name.slice(name.indexOf('/') + 1);
   const names = [name, ...jobKindsIn(name).map((kind) => `${kind}/${plain}`)];
-  return ({ job = '', name: pod }) =>
+  return ({ job, name: pod }) =>
     pod === withoutKind('Pod', name) || names.some((text) => isNamedBy(text, parseJobKey(job)));
 }
 

@@ -46,8 +46,8 @@ export const LendingAnswer = z.object({
       z.object({
         uid: z.string(),
         terminating: z.boolean(),
-        /** The CPU that the Pod has borrowed. Operators before 0.6.0 leave it out. */
-        cpuMillis: z.number().optional(),
+        /** The CPU that the Pod has borrowed. */
+        cpuMillis: z.number(),
       }),
     )
     .max(MAX_REPORTED_PODS),

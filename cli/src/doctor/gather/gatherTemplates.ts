@@ -1,9 +1,8 @@
-import { GUEST_SETTING, isNeverGated, isSystemPod } from '../../../../common/model/guest.ts';
+import { GUEST_SETTING } from '../../../../common/model/guest.ts';
 import { decideUnheeded, type Place } from '../../../../common/schema/decideUnheeded.ts';
 import { settingOf } from '../../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../../../../common/schema/kueue/writtenWork.ts';
-import { requestsAsked } from '../../../../common/schema/podRequests.ts';
 import type { Condition, KubeObject } from '../../objects.ts';
 import { emptyOwnerOf, type ReplicaOwner } from '../emptyOwner.ts';
 import type { Template } from '../facts.ts';
@@ -17,11 +16,7 @@ interface WithTemplate {
 
 export interface TemplateOwner extends KubeObject {
   readonly spec: WithTemplate & { readonly jobTemplate?: { readonly spec: WithTemplate } };
-  readonly status?: {
-    readonly conditions?: readonly Condition[];
-    readonly desiredNumberScheduled?: number;
-    readonly currentNumberScheduled?: number;
-  };
+  readonly status?: { readonly conditions?: readonly Condition[] };
 }
 
 const GROUPS = {
@@ -34,7 +29,7 @@ const GROUPS = {
 
 export function templateOf(
   kind: string,
-  { metadata, spec, status = {} }: TemplateOwner,
+  { metadata, spec }: TemplateOwner,
   place: Place = {},
 ): Template | undefined {
   const { name, namespace = '', deletionTimestamp } = metadata;
@@ -42,17 +37,11 @@ export function templateOf(
   if (template === undefined || deletionTimestamp !== undefined) return undefined;
   const ownerReferences = [{ apiVersion: '', kind, name, uid: '' }];
   const pod = { ...template, metadata: { ...template.metadata, namespace, ownerReferences } };
-  const { desiredNumberScheduled: wanted = 0, currentNumberScheduled: present = 0 } = status;
-  const missingPods = Math.max(0, wanted - present);
   return {
     title: titleOf(namespace, { kind, name }),
     namespace,
     role: settingOf(pod, GUEST_SETTING.role),
     unheeded: decideUnheeded({ ...place, owner: { kind, metadata, spec } }),
-    newlyGated:
-      isSystemPod(pod) && !isNeverGated(pod)
-        ? { requests: requestsAsked(pod.spec), missingPods }
-        : undefined,
   };
 }
 
