@@ -330,16 +330,6 @@ const UNITS = [
   drilledController('lws', '0.10.0', 'sigs.k8s.io/lws/cmd'),
   drilledController('kuberay', '1.5.0', 'github.com/ray-project/kuberay/ray-operator'),
   drilledController('mpi-operator', '0.8.2', 'github.com/kubeflow/mpi-operator/cmd/mpi-operator'),
-  drilledController(
-    'argo-workflows',
-    '4.0.5',
-    'github.com/argoproj/argo-workflows/v4/cmd/workflow-controller',
-  ),
-  drilledController(
-    'argo-rollouts',
-    '1.10.1',
-    'github.com/argoproj/argo-rollouts/cmd/rollouts-controller',
-  ),
   helm('helm', HELM),
   helm('helm3', HELM3),
   kubeconform,
@@ -374,8 +364,6 @@ export const ASSETS = {
   lws: ['lws', 'lws'],
   kuberay: ['kuberay', 'kuberay'],
   'mpi-operator': ['mpi-operator', 'mpi-operator'],
-  'argo-workflows': ['argo-workflows', 'argo-workflows'],
-  'argo-rollouts': ['argo-rollouts', 'argo-rollouts'],
   helm: ['helm', 'helm'],
   helm3: ['helm3', 'helm'],
   kubeconform: ['kubeconform', 'kubeconform'],
@@ -410,8 +398,6 @@ const FOR_BENCHMARKS_AND_DRILLS: ReadonlySet<AssetName> = new Set([
   'lws',
   'kuberay',
   'mpi-operator',
-  'argo-workflows',
-  'argo-rollouts',
 ]);
 
 /** The assets that the tests use. */

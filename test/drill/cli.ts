@@ -2,30 +2,21 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { throwAnyFailure } from '../support/failures/runFailure.ts';
 import { alerts } from './alerts.ts';
-import { controllers } from './controllers/controllers.ts';
-import { diamond } from './diamond.ts';
 import { type Drill, equal, type Finding } from './drill.ts';
 import { driver } from './driver/driver.ts';
-import { framework } from './framework/framework.ts';
 import { ci } from './guests/ci.ts';
 import { spark } from './guests/spark.ts';
 import { guides } from './guides.ts';
-import { history } from './history.ts';
-import { imports } from './imports.ts';
 import { ipv6 } from './ipv6/ipv6.ts';
 import { karpenter } from './karpenter/karpenter.ts';
 import { kueue } from './kueue/kueue.ts';
-import { move } from './move.ts';
 import { newMachine } from './newMachine/newMachine.ts';
 import { operatorLogs } from './operatorLogs.ts';
 import { platforms } from './platforms.ts';
 import { poolDrill } from './pools/poolDrill.ts';
 import { WORK_QUEUE, YARN } from './pools/queues.ts';
 import { postgres } from './postgres.ts';
-import { processes } from './processes.ts';
-import { readers } from './readers.ts';
 import { restore } from './restore.ts';
-import { secondDay } from './secondDay/secondDay.ts';
 import { soak } from './soak/soak.ts';
 import { sparkFlink } from './sparkFlink/sparkFlink.ts';
 import { sparkRestarts } from './sparkFlink/sparkRestarts.ts';
@@ -41,26 +32,17 @@ const DRILLS: { readonly [name: string]: Drill } = {
   alerts,
   cassandra: storeDrill(CASSANDRA),
   ci,
-  controllers,
-  diamond,
   driver,
-  framework,
   guides,
-  history,
-  imports,
   ipv6,
   kafka: storeDrill(KAFKA),
   karpenter,
   kueue,
-  move,
   'new-machine': newMachine,
   opensearch: storeDrill(OPENSEARCH),
   platforms,
   postgres,
-  processes,
-  readers,
   restore,
-  'second-day': secondDay,
   soak,
   spark,
   'spark-flink': sparkFlink,

@@ -9,15 +9,10 @@ import {
   PUSH,
   RETAG,
 } from './commonNotes.ts';
-import { CAPACITY_COURSES, CAPACITY_NOTES } from './concepts/capacityNotes.ts';
-import { EVICTION_COURSES, EVICTION_NOTES } from './concepts/evictionNotes.ts';
-import { OPERATION_NOTES } from './concepts/operationsNotes.ts';
-import { POD_COURSES, POD_NOTES } from './concepts/podsNotes.ts';
-import { QUOTA_COURSES, QUOTA_NOTES } from './concepts/quotasNotes.ts';
-import { SHARING_COURSES, SHARING_NOTES } from './concepts/sharingNotes.ts';
 import type { Course, Notes } from './guideSteps.ts';
 import { JOB_COURSES, JOB_NOTES } from './jobNotes.ts';
 import { RUNBOOKS } from './runbookNotes.ts';
+import { TOUR_COURSES, TOUR_NOTES } from './tourNotes.ts';
 
 export const COURSES: readonly Course[] = [
   ...ADOPTION_COURSES,
@@ -44,23 +39,19 @@ export const COURSES: readonly Course[] = [
     ],
   },
   ...JOB_COURSES,
-  ...QUOTA_COURSES,
-  ...SHARING_COURSES,
-  ...EVICTION_COURSES,
-  ...POD_COURSES,
-  ...CAPACITY_COURSES,
+  ...TOUR_COURSES,
 ];
 
 export const NOTES: { readonly [page: string]: Notes } = {
   ...RUNBOOKS,
   ...ADOPTION_NOTES,
   ...JOB_NOTES,
-  ...QUOTA_NOTES,
-  ...SHARING_NOTES,
-  ...EVICTION_NOTES,
-  ...POD_NOTES,
-  ...CAPACITY_NOTES,
-  ...OPERATION_NOTES,
+  ...TOUR_NOTES,
+  'docs/guide/production.md': {},
+  'docs/guide/monitoring.md': {
+    // Port 8081 may be in use.
+    values: { '}" 8081': '}" $FREE_PORT:8081', '127.0.0.1:8081': '127.0.0.1:$FREE_PORT' },
+  },
   'README.md': {
     values: {
       '--detach': DETACHED,

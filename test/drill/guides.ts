@@ -62,7 +62,7 @@ export const guides: Drill = {
 };
 
 /** Runs all steps, continuing after failures. Resolves with the lines of the failed steps. */
-export async function follow(
+async function follow(
   shell: GuideShell,
   page: string,
   steps: readonly Step[],
@@ -100,7 +100,7 @@ async function faultIn(shell: GuideShell, step: Step): Promise<string | undefine
   }
 }
 
-export async function startCluster(only: string, say: Say): Promise<void> {
+async function startCluster(only: string, say: Say): Promise<void> {
   say(`a new cluster (--only ${only})`);
   const flags = ['--detach', '--nodes=real:2', `--name=${CLUSTER}`, `--only=${only}`];
   await exec('npm', ['run', 'up', '--', ...flags], { cwd: REPOSITORY, timeoutMs: UP_MS });

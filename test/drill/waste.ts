@@ -2,24 +2,18 @@ import { Prometheus } from '../../local-cluster/prometheus.ts';
 import { QUICK_ESTIMATES } from '../../local-cluster/up/hostProcesses.ts';
 import { LendingNode } from '../support/lendingNode.ts';
 import { AlertWatch } from './alertWatch.ts';
-import type { Drill, Finding } from './drill.ts';
+import type { Drill } from './drill.ts';
 import { lendFromShop } from './lendingShop.ts';
 import { shortRules } from './shortRules.ts';
-import { SizedJobs } from './sizedJobs.ts';
 import { tightMemory } from './tightMemory.ts';
 
-/** The window over which a job's usage is measured, shortened from one week. */
-const WINDOW_SECONDS = 70;
 /** Longer than it takes for the agent's metrics to reach Prometheus. */
 const BURST_SECONDS = 45;
 
 export const waste: Drill = {
-  judges: `on a real kubelet, with a week of ${WINDOW_SECONDS} seconds: jobs that ask for too much are reported, others are not; alerts about use and lending fire once, and resolve`,
+  judges: 'on a real kubelet, the alerts about idle CPU, a silent node agent and memory fire once, and resolve',
   async run(say) {
-    const node = await LendingNode.start({
-      operatorArgs: ['--sizing-window-seconds', String(WINDOW_SECONDS)],
-      agentArgs: QUICK_ESTIMATES,
-    });
+    const node = await LendingNode.start({ agentArgs: QUICK_ESTIMATES });
     let prometheus: Prometheus | undefined;
     try {
       prometheus = await Prometheus.start(node.cluster.dir, await shortRules());
@@ -28,7 +22,6 @@ export const waste: Drill = {
         { address: node.agentAddress, labels: { node: node.node.name } },
       ]);
       const watch = new AlertWatch(prometheus, say);
-      const sizes = await showSizes(node, watch);
       await showLending(node, watch);
       await Promise.all([
         watch.show(['NodeAgentSilent'], {
@@ -37,29 +30,13 @@ export const waste: Drill = {
         }),
         watch.show(['MezzoMemoryHigh'], tightMemory(node)),
       ]);
-      return [...sizes, ...(await watch.findings())];
+      return await watch.findings();
     } finally {
       await prometheus?.stop();
       await node.stop();
     }
   },
 };
-
-async function showSizes(node: LendingNode, watch: AlertWatch): Promise<readonly Finding[]> {
-  const jobs = new SizedJobs(node);
-  const findings: Finding[] = [];
-  await watch.show(['JobOversized'], {
-    begin: async () => {
-      await jobs.start();
-      findings.push(...(await jobs.judged()));
-    },
-    end: async () => {
-      findings.push(await jobs.takeAdvice());
-    },
-  });
-  await jobs.stop();
-  return findings;
-}
 
 async function showLending(node: LendingNode, watch: AlertWatch): Promise<void> {
   const shop = await lendFromShop(node);

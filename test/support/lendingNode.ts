@@ -23,7 +23,6 @@ export interface LendingOptions {
   readonly hasScheduler?: boolean;
   /** By default only the node's own Pods count, because etcd and other processes share this machine. */
   readonly nodeUsage?: NodeUsageSource;
-  readonly operatorArgs?: readonly string[];
   readonly agentArgs?: readonly string[];
 }
 
@@ -70,7 +69,6 @@ export class LendingNode {
         kubeconfigPath: accounts.operator,
         lifetime: 'parent',
         httpPort,
-        operatorArgs: options.operatorArgs ?? [],
       };
       const parts = { cluster, node, accounts, host, agentPort, options };
       const started = new LendingNode(parts, await startOperator(host));

@@ -38,8 +38,6 @@ export interface Stream extends Reply {
   readonly streamId: string;
   /** Calls back for each chunk of a streamed reply. */
   follow(onChunk: (chunk: string) => void, onClose: () => void): void;
-  /** Stops reading from the stream. */
-  pause(): void;
   destroy(): void;
 }
 
@@ -67,7 +65,6 @@ export function openStream(target: Target, text: string): Promise<Stream> {
           socket.on('data', read);
           socket.on('close', onClose);
         },
-        pause: () => void socket.pause(),
         destroy: () => socket.destroy(),
       });
     };

@@ -117,8 +117,6 @@ describe('the steps of npm test', () => {
       'lws',
       'kuberay',
       'mpi-operator',
-      'argo-workflows',
-      'argo-rollouts',
     ]);
   });
 

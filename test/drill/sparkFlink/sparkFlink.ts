@@ -1,18 +1,7 @@
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
-import { type ChartCluster, startChartCluster } from '../../e2e/chart/cluster.ts';
 import { atMost, between, type Drill, equal, type Finding } from '../drill.ts';
-import { installMezzo, installShop, WEB_CPU_MILLIS } from '../framework/install.ts';
-import {
-  findLeader,
-  isFull,
-  isTask,
-  isWeb,
-  NODE_CPU_MILLIS,
-  NODES,
-  runningCpuMillis,
-} from '../framework/sharedCluster.ts';
-import { type ExampleRun, watchRun } from '../guests/exampleDrill.ts';
+import type { ExampleRun } from '../guests/exampleDrill.ts';
 import {
   everSeen,
   heldCpuMillis,
@@ -23,10 +12,10 @@ import {
   type Snapshot,
 } from '../guests/podHistory.ts';
 import { sparkImage } from '../guests/sparkImage.ts';
-import { GuideShell } from '../guideShell.ts';
-import { checkout, readersEnvironment } from '../guides.ts';
 import { flinkImage } from './flinkImage.ts';
-import { followSection, SECTIONS, SUM_OF_SQUARES, withJava } from './guide.ts';
+import { followSection, SECTIONS, SUM_OF_SQUARES } from './guide.ts';
+import { type GuideStage, onGuideStage } from './guideStage.ts';
+import { findLeader, installShop, isFull, isTask, isWeb, NODE_CPU_MILLIS, NODES, runningCpuMillis, WEB_CPU_MILLIS } from './sharedCluster.ts';
 
 const PROGRAMS = [
   { name: 'spark', image: () => sparkImage('3.5.7'), result: /^sum of squares: (\d+)$/m },
@@ -58,36 +47,18 @@ export const sparkFlink: Drill = {
     say('building stand-ins for the images of the example, unless they are cached');
     const images: string[] = [];
     for (const { image } of programs) images.push(await image());
-    const folder = await checkout();
-    const env = await withJava(await readersEnvironment(say), folder);
-    const cluster = await startChartCluster({ dns: true });
-    const shell = new GuideShell(folder, { ...env, KUBECONFIG: cluster.kubeconfigPath });
-    try {
-      for (const image of images) await cluster.realNodes?.importImage(image);
-      return await watchRun(cluster, say, async (run) => {
-        await installMezzo(cluster);
-        await installShop(cluster);
-        await followSection(shell, SECTIONS.prepare);
-        await run.until('the Deployment fills the cluster', isFull);
-        const findings: Finding[] = [];
-        for (const program of programs)
-          findings.push(...(await play(program, { cluster, run, shell })));
-        return findings;
-      });
-    } finally {
-      shell.close();
-      await cluster.stop();
-    }
+    return await onGuideStage({ say, images, realNodes: NODES.length }, async (stage) => {
+      await installShop(stage.cluster);
+      await followSection(stage.shell, SECTIONS.prepare);
+      await stage.run.until('the Deployment fills the cluster', isFull);
+      const findings: Finding[] = [];
+      for (const program of programs) findings.push(...(await play(program, stage)));
+      return findings;
+    });
   },
 };
 
-interface Stage {
-  readonly cluster: ChartCluster;
-  readonly run: ExampleRun;
-  readonly shell: GuideShell;
-}
-
-async function play(program: Program, stage: Stage): Promise<readonly Finding[]> {
+async function play(program: Program, stage: GuideStage): Promise<readonly Finding[]> {
   const { cluster, run, shell } = stage;
   const from = run.history.length - 1;
   const leader = await findLeader(cluster, run);

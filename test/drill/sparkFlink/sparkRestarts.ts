@@ -4,16 +4,15 @@ import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { FrameworkObject } from '../../../common/schema/mezzoKinds.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
-import { type ChartCluster, killInPod, startChartCluster } from '../../e2e/chart/cluster.ts';
+import { type ChartCluster, killInPod } from '../../e2e/chart/cluster.ts';
 import { type Drill, equal, type Finding } from '../drill.ts';
-import { installMezzo } from '../framework/install.ts';
-import { isTask } from '../framework/sharedCluster.ts';
-import { type ExampleRun, exampleFile, watchRun } from '../guests/exampleDrill.ts';
+import { type ExampleRun, exampleFile } from '../guests/exampleDrill.ts';
 import { everSeen, isRunning, type PodFilter } from '../guests/podHistory.ts';
 import { sparkImage } from '../guests/sparkImage.ts';
-import { GuideShell } from '../guideShell.ts';
-import { checkout, readersEnvironment } from '../guides.ts';
-import { followSection, SECTIONS, SUM_OF_SQUARES, withJava } from './guide.ts';
+import type { GuideShell } from '../guideShell.ts';
+import { followSection, SECTIONS, SUM_OF_SQUARES } from './guide.ts';
+import { onGuideStage } from './guideStage.ts';
+import { isTask } from './sharedCluster.ts';
 
 /** Each node has room for one task of 1 CPU. Two applications have two drivers and two executors. */
 const NODES = 4;
@@ -31,22 +30,11 @@ export const sparkRestarts: Drill = {
     'Spark on offers finishes a job after its driver was killed, and two submissions of one name in cluster mode',
   async run(say) {
     say("building a stand-in for Spark's image, unless it is cached");
-    const image = await sparkImage('3.5.7');
-    const folder = await checkout();
-    const env = await withJava(await readersEnvironment(say), folder);
-    const cluster = await startChartCluster({ dns: true, realNodes: NODES });
-    const shell = new GuideShell(folder, { ...env, KUBECONFIG: cluster.kubeconfigPath });
-    try {
-      await cluster.realNodes?.importImage(image);
-      return await watchRun(cluster, say, async (run) => {
-        await installMezzo(cluster);
-        await followSection(shell, SECTIONS.prepare);
-        return [...(await killDriver(cluster, run)), ...(await submitTwice(run, shell))];
-      });
-    } finally {
-      shell.close();
-      await cluster.stop();
-    }
+    const images = [await sparkImage('3.5.7')];
+    return await onGuideStage({ say, images, realNodes: NODES }, async ({ cluster, run, shell }) => {
+      await followSection(shell, SECTIONS.prepare);
+      return [...(await killDriver(cluster, run)), ...(await submitTwice(run, shell))];
+    });
   },
 };
 

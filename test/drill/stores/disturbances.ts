@@ -5,10 +5,10 @@ import { BUSYBOX_IMAGE } from '../../../local-cluster/images/baseImages.ts';
 import type { TestCluster } from '../../../local-cluster/testCluster.ts';
 import { until } from '../../e2e/until.ts';
 import { Reader } from '../../support/reader.ts';
-import { updateAll } from '../updateAll.ts';
 import type { WriterPod } from './writerPod.ts';
 
 const PATIENCE_MS = 10 * 60_000;
+const UPDATE_MS = 15 * 60_000;
 /** Records that the two other instances must take while the third has no room. */
 const RECORDS_WITHOUT_VICTIM = 1_000;
 
@@ -32,11 +32,7 @@ export interface Disturbance {
 }
 
 export const DISTURBANCES: readonly Disturbance[] = [
-  {
-    name: 'rolling update',
-    instances: [0, 1, 2],
-    cause: ({ cluster, job, round }) => updateAll(cluster, [job], round + 1),
-  },
+  { name: 'rolling update', instances: [0, 1, 2], cause: update },
   {
     name: 'deleted Pod',
     instances: [0],
@@ -48,6 +44,21 @@ export const DISTURBANCES: readonly Disturbance[] = [
 ];
 
 const nameOf = ({ metadata }: Pod): string => metadata.name;
+
+/** Rolls out a template that differs in an annotation. */
+async function update({ cluster, job, round }: Scene): Promise<void> {
+  const reader = new Reader(cluster);
+  const read = async () => (await reader.get<ServiceJobObject>(SERVICE_JOBS, job)).status?.update;
+  const before = (await read())?.targetHash;
+  const annotations = { 'example.com/round': String(round) };
+  const patch = JSON.stringify({ spec: { podTemplate: { metadata: { annotations } } } });
+  await cluster.kubectl(['patch', `sj/${job}`, '--type=merge', '-p', patch]);
+  const isOver = async (): Promise<boolean> => {
+    const now = await read();
+    return now?.state === 'ROLLED_FORWARD' && now.targetHash !== before;
+  };
+  await until(`the update of ${job}`, isOver, UPDATE_MS);
+}
 
 /** Empties the victim's node with a maintenance window. Its local volume makes it wait for the end. */
 async function drain({ cluster, writer, victims }: Scene): Promise<void> {

@@ -21,7 +21,7 @@ describe('a diamond of CronJobs', () => {
     expect(jobs.report('d@1')).toMatch(/^Skipped: skipped because b@1 failed/);
   });
 
-  // MEZZO_ROUNDS=10 plays as many scheduled times as the drill.
+  // MEZZO_ROUNDS=10 plays ten scheduled times.
   const rounds = Number(process.env['MEZZO_ROUNDS'] ?? 1);
   test('runs each job once and in order, with a kill after every write and no history', async () => {
     jobs.diamond(NO_HISTORY, { ttlSecondsAfterFinished: 0 });

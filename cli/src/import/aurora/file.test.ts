@@ -49,6 +49,12 @@ test('converts a Service to a ServiceJob', () => {
   });
 });
 
+test('converts examples/jobs/pool.aurora to a job with all its processes', () => {
+  const [converted] = importAurora('examples/jobs/pool.aurora', { ...choices, bind: {} });
+  const processes = ['fetch', 'start', 'watch', 'logdir', 'rotate', 'tidy'].map((name) => ({ name }));
+  expect(converted?.object).toMatchObject({ kind: 'ServiceJob', spec: { template: { processes } } });
+});
+
 test.each([
   ['batch_size = 3', { batchSize: 3 }],
   ['batch_size = 3, wait_for_batch_completion = True', { batchSize: 3, waitForBatch: true }],
