@@ -27,8 +27,6 @@ import { shortRules } from './shortRules.ts';
 const HELD = { firesWithinMs: 13 * 60_000 };
 
 export const alerts: Drill = {
-  judges:
-    'an operator gets into all the trouble it has alerts for: in Prometheus each fires once, and resolves',
   allowedErrors: [journalFailure(/unable to open database file/)],
   async run(say) {
     const all = await OperatorCluster.start({ fakeNodes: 6 });

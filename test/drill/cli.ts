@@ -1,8 +1,13 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { throwAnyFailure } from '../support/failures/runFailure.ts';
 import { alerts } from './alerts.ts';
+import { columns, decideRequest, describeDrills, type Run } from './command/decideRuns.ts';
+import { PassRecord } from './command/passRecord.ts';
+import { runDrills } from './command/runDrills.ts';
 import { type Drill, equal, type Finding } from './drill.ts';
+import { DRILLS, type DrillName } from './drills.ts';
 import { driver } from './driver/driver.ts';
 import { ci } from './guests/ci.ts';
 import { spark } from './guests/spark.ts';
@@ -11,6 +16,7 @@ import { ipv6 } from './ipv6/ipv6.ts';
 import { karpenter } from './karpenter/karpenter.ts';
 import { kueue } from './kueue/kueue.ts';
 import { newMachine } from './newMachine/newMachine.ts';
+import { nodeAlerts } from './nodeAlerts.ts';
 import { operatorLogs } from './operatorLogs.ts';
 import { platforms } from './platforms.ts';
 import { poolDrill } from './pools/poolDrill.ts';
@@ -22,13 +28,12 @@ import { sparkFlink } from './sparkFlink/sparkFlink.ts';
 import { sparkRestarts } from './sparkFlink/sparkRestarts.ts';
 import { storeDrill } from './stores/storeDrill.ts';
 import { CASSANDRA, KAFKA, OPENSEARCH } from './stores/stores.ts';
-import { isWorker, supervise } from './supervise.ts';
+import { INTERRUPTIONS, isWorker, supervise } from './supervise.ts';
 import { training } from './training/training.ts';
 import { unchanged } from './unchanged/unchanged.ts';
-import { waste } from './waste.ts';
 import { webhook } from './webhook.ts';
 
-const DRILLS: { readonly [name: string]: Drill } = {
+const PROGRAMS: Record<DrillName, Drill> = {
   alerts,
   cassandra: storeDrill(CASSANDRA),
   ci,
@@ -39,6 +44,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   karpenter,
   kueue,
   'new-machine': newMachine,
+  'node-alerts': nodeAlerts,
   opensearch: storeDrill(OPENSEARCH),
   platforms,
   postgres,
@@ -49,7 +55,6 @@ const DRILLS: { readonly [name: string]: Drill } = {
   'spark-restarts': sparkRestarts,
   training,
   unchanged,
-  waste,
   webhook,
   workqueue: poolDrill(WORK_QUEUE),
   yarn: poolDrill(YARN),
@@ -58,10 +63,6 @@ const DRILLS: { readonly [name: string]: Drill } = {
 const MAX_ERRORS_SHOWN = 10;
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
-const list = (): string =>
-  Object.entries(DRILLS)
-    .map(([name, { judges }]) => `  ${name.padEnd(10)} ${judges}`)
-    .join('\n');
 
 function show(findings: readonly Finding[]): void {
   const rows = findings.map(({ what, seen, right, isRight }) => [
@@ -70,17 +71,7 @@ function show(findings: readonly Finding[]): void {
     seen,
     right,
   ]);
-  const table = [['', 'what', 'seen', 'right is'], ...rows];
-  const widths = [0, 1, 2].map((column) =>
-    Math.max(...table.map((row) => row[column]?.length ?? 0)),
-  );
-  for (const row of table)
-    print(
-      row
-        .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-        .join('  ')
-        .trimEnd(),
-    );
+  print(columns([['', 'what', 'seen', 'right is'], ...rows]));
 }
 
 /** Runs the drill in this process. */
@@ -100,11 +91,25 @@ async function work(drill: Drill, args: readonly string[]): Promise<void> {
   process.exit(findings.every(({ isRight }) => isRight) ? 0 : 1);
 }
 
-const [name, ...args] = process.argv.slice(2);
-const drill = name !== undefined && Object.hasOwn(DRILLS, name) ? DRILLS[name] : undefined;
-if (name === undefined) print(`npm run drill -- NAME\n\n${list()}`);
-else if (drill === undefined) {
-  process.stderr.write(`There is no drill "${name}". These are there:\n${list()}\n`);
-  process.exitCode = 1;
-} else if (isWorker()) await work(drill, args);
-else process.exitCode = await supervise([name, ...args], drill.clean);
+/** Runs the drills that the command line asks for, each in a worker. Returns the exit code. */
+async function command(words: readonly string[]): Promise<number> {
+  const request = decideRequest(DRILLS, words);
+  const record = new PassRecord(REPOSITORY, 'test/drill/passed.json');
+  if (request.kind === 'mistake') {
+    process.stderr.write(`${request.message}\n`);
+    return 1;
+  }
+  if (request.kind === 'list') {
+    print(describeDrills(DRILLS, await record.read()));
+    return 0;
+  }
+  const interrupted = new AbortController();
+  for (const signal of INTERRUPTIONS) process.on(signal, () => interrupted.abort());
+  const play = async ({ name, args }: Run<DrillName>): Promise<boolean> =>
+    (await supervise([name, ...args], PROGRAMS[name].clean)) === 0;
+  return await runDrills(request.runs, { record, play, print, signal: interrupted.signal });
+}
+
+const words = process.argv.slice(2);
+if (isWorker()) await work(PROGRAMS[words[0] as DrillName], words.slice(1));
+else process.exitCode = await command(words);

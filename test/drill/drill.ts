@@ -12,8 +12,6 @@ export interface Finding {
 
 /** A drill starts the components it needs, injects faults, and reports the outcome. */
 export interface Drill {
-  /** One-line description of what the drill does and checks. */
-  readonly judges: string;
   /**
    * Runs the drill and reports progress through `say`. Always stops what it started. `args` are the
    * arguments after the drill's name.

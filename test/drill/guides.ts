@@ -29,8 +29,6 @@ export const planned = (): ReturnType<typeof readingsOf> =>
   readingsOf(COURSES, (page) => stepsOf(page, textAt(join(REPOSITORY, page)), NOTES[page] ?? {}));
 
 export const guides: Drill = {
-  judges:
-    'README.md, the guides and the runbooks are followed on new clusters: each command works, and shows what its page says',
   // A runbook deposes the leader. Helm starts, replaces and removes the journal beside the operators.
   allowedErrors: [...LEASE_LOST, JOURNAL_AWAY],
   async run(say, pages = []) {

@@ -102,8 +102,6 @@ async function checkMonitoring(dir: string, leader: OperatorProcess): Promise<re
 }
 
 export const platforms: Drill = {
-  judges:
-    "Mezzo works on IPv6, beside Windows and Fargate nodes, and with OpenShift's metric labels",
   async run() {
     const all = await OperatorCluster.start({ fakeNodes: 3 });
     try {

@@ -162,7 +162,6 @@ async function failover(first: Postgres, second: Postgres): Promise<readonly Fin
 }
 
 export const postgres: Drill = {
-  judges: 'the journal works with TLS, through a failover, and behind PgBouncer',
   async run() {
     await exec('pgbouncer', ['--version']).catch((cause: unknown) => {
       throw new Error('this drill needs pgbouncer in PATH; install the package pgbouncer', {

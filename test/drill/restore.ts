@@ -32,8 +32,6 @@ const jobOf = ({ metadata }: Pod): string => metadata.labels?.[LABEL.job] ?? '';
 const taskOf = (pod: Pod): string => `${jobOf(pod)}#${pod.metadata.labels?.[LABEL.instance]}`;
 
 export const restore: Drill = {
-  judges:
-    'an etcd backup is restored under a running cluster, and the leader dies: no task is killed for a while, then all is as written',
   allowedErrors: [
     ...LEASE_LOST,
     'the history of the API server went backward',

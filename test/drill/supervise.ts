@@ -9,6 +9,8 @@ import { sweepOrphans } from '../../local-cluster/nodes/orphans.ts';
 /** Environment variable that marks the worker process. */
 const WORKER = 'MEZZO_DRILL_WORKER';
 
+export const INTERRUPTIONS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
 export const isWorker = (): boolean => process.env[WORKER] !== undefined;
 
 /**
@@ -30,12 +32,12 @@ export async function supervise(
     env: { ...process.env, TMPDIR: folder, [WORKER]: '1' },
     detached: true,
   });
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
-    process.on(signal, () => {
-      if (worker.exitCode !== null || worker.signalCode !== null) return;
-      process.stderr.write('interrupted: everything it started is ended\n');
-      endGroup(worker);
-    });
+  const interrupt = (): void => {
+    if (worker.exitCode !== null || worker.signalCode !== null) return;
+    process.stderr.write('interrupted: everything it started is ended\n');
+    endGroup(worker);
+  };
+  for (const signal of INTERRUPTIONS) process.on(signal, interrupt);
   const [code] = (await once(worker, 'exit')) as [number | null];
   endGroup(worker);
   await clean();
@@ -43,6 +45,7 @@ export async function supervise(
   await sweepOrphans();
   await restoreKernelSettings();
   await rm(folder, { recursive: true, force: true, maxRetries: 20, retryDelay: 250 });
+  for (const signal of INTERRUPTIONS) process.off(signal, interrupt);
   return code ?? 1;
 }
 

@@ -22,8 +22,6 @@ const INSTANCES = 3;
 const CPU_MILLIS = 500;
 
 export const webhook: Drill = {
-  judges:
-    'an admission webhook for Pods is down for a simulated hour: few creates, no capacity held, all runs soon after',
   async run(say) {
     say('the hour takes some seconds');
     return await hourWithoutWebhook();

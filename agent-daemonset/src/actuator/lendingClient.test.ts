@@ -9,7 +9,9 @@ import type { Borrowers, EvictionRequest } from './types.ts';
 
 const BORROWER = 'aaaaaaaa-1';
 const NEED: EvictionRequest = { kind: 'memory', availableBytes: 5 };
-const ANSWER = JSON.stringify({ borrowers: [{ uid: BORROWER, terminating: false, cpuMillis: 100 }] });
+const ANSWER = JSON.stringify({
+  borrowers: [{ uid: BORROWER, terminating: false, cpuMillis: 100 }],
+});
 
 function talkTo(answer: (count: number) => SendOutcome) {
   const clock = new FakeClock();

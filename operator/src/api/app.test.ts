@@ -525,7 +525,9 @@ describe('POST /agent/v1/report', () => {
   test('an actuator can report a CPU shortage and get the list of borrowers, but only for its own node', async () => {
     const lending = { node: 'node-1', need: { kind: 'cpu', wantedMillis: 500 } };
     const response = await api.post(lending, agentOf('node-1'), '/agent/v1/lending');
-    expect(await response.json()).toEqual({ borrowers: [{ uid: 'aaaaaaaa', terminating: false, cpuMillis: 100 }] });
+    expect(await response.json()).toEqual({
+      borrowers: [{ uid: 'aaaaaaaa', terminating: false, cpuMillis: 100 }],
+    });
     expect(api.lending).toEqual([lending]);
     const other = await api.post(lending, agentOf('node-2'), '/agent/v1/lending');
     expect(other.status).toBe(403);

@@ -13,8 +13,6 @@ import { STATE_SCENES } from './stateScenes.ts';
 const SCENES_AT_A_TIME = 4;
 
 export const driver: Drill = {
-  judges:
-    'the driver jar keeps the rules of libmesos through outages, with tokens and TLS, and stores state in a real ZooKeeper',
   async run(say, moreJars = []) {
     say('building the driver');
     const folder = await mkdtemp(join(tmpdir(), 'driver-'));

@@ -36,8 +36,6 @@ const RECLAIM = JSON.stringify({
 const isBuild: PodFilter = ({ metadata }) => metadata.name.startsWith('buildbot-worker-');
 
 export const ci = exampleDrill({
-  judges:
-    'the two Buildbot masters of examples/ci share the nodes by weight, with one Pod per build, and no build is evicted',
   image: buildbotImage,
   async play(run) {
     const { kubectl, until, history } = run;

@@ -28,7 +28,6 @@ export interface ExampleRun {
 }
 
 interface Example {
-  readonly judges: string;
   readonly image: () => Promise<string>;
   readonly play: (run: ExampleRun) => Promise<readonly Finding[]>;
 }
@@ -38,8 +37,7 @@ export const exampleFile = (path: string): string =>
   `--filename=${join(REPOSITORY, 'examples', path)}`;
 
 /** Makes the drill for a program that creates its own Pods. */
-export const exampleDrill = ({ judges, image, play }: Example): Drill => ({
-  judges,
+export const exampleDrill = ({ image, play }: Example): Drill => ({
   async run(say) {
     say("building a stand-in for the example's image, unless it is cached");
     const tarPath = await image();

@@ -30,8 +30,6 @@ const running = (pods: readonly Pod[], filter: PodFilter): number =>
   pods.filter(filter).filter(isRunning).length;
 
 export const spark = exampleDrill({
-  judges:
-    'examples/spark stays within its limit, shares with a service by weight, loses executors to a production job, and ends with the right result',
   image: () => sparkImage('4.3.0'),
   async play(run) {
     await run.kubectl(['apply', exampleFile('spark/roles.yaml')]);

@@ -150,7 +150,6 @@ async function checkRelease(cluster: ChartCluster): Promise<readonly Finding[]> 
 }
 
 export const ipv6: Drill = {
-  judges: 'the chart, a job and a framework work where nodes, Pods and Services have only IPv6',
   async run(say) {
     const cluster = await startChartCluster({ ipFamily: 'IPv6', dns: true });
     try {

@@ -35,8 +35,6 @@ const kindsOfNodes = async (scaled: ScaledCluster): Promise<readonly string[]> =
 const SCENES = { burst, shapes, update, guarantee, consolidation, pools, off };
 
 export const karpenter: Drill = {
-  judges:
-    'the real Karpenter still adds nodes after the first hour, grows a cluster from 0 nodes for 200 tasks and shrinks it back, and adds no node for work that waits for quota',
   async run(say, names = []) {
     const scenes = Object.entries(SCENES).filter(
       ([name]) => names.length === 0 || names.includes(name),

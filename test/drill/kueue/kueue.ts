@@ -55,8 +55,6 @@ const SETTLE_MS = 60_000;
 const STEADY_MS = 8_000;
 
 export const kueue: Drill = {
-  judges:
-    'the same Jobs get the same amounts under Kueue, and under Mezzo after `mezzo import kueue`',
   async run(say) {
     const allocatable = { cpu: '16', memory: '64Gi', pods: '110' };
     const all = await OperatorCluster.start({

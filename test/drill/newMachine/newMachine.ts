@@ -25,8 +25,6 @@ node -e "import('./local-cluster/nodes/orphans.ts').then(({ sweepOrphans }) => s
 exit`;
 
 export const newMachine: Drill = {
-  judges:
-    'on a new Debian 13 with an empty cache, `npm run up` runs the examples on real nodes, and `npm test` passes',
   async run(say) {
     const lack = missingRequirementHere();
     if (lack !== undefined) throw new Error(`this drill needs ${lack}`);

@@ -12,7 +12,6 @@ type Say = (line: string) => void;
 const secondsSince = (startMs: number): number => Math.round((performance.now() - startMs) / 1000);
 
 export const poolDrill = (queue: Queue): Drill => ({
-  judges: `examples/pool/${queue.name} grows from no workers for ${queue.work} and shrinks back, although the pool and the operator are killed and the probe fails`,
   async run(say) {
     const config = readPoolConfig(join(EXAMPLES, queue.name, 'pool.yaml'));
     say(`building the image ${config.worker.image}, unless it is cached`);

@@ -12,8 +12,6 @@ export const EXAMPLES = join(REPOSITORY, 'examples/pool');
 export interface Queue {
   /** Name of the example's folder, of its manager's job and Service, and of the framework. */
   readonly name: string;
-  /** Describes the work, for the list of drills. */
-  readonly work: string;
   /** The port of the Service that the probe reads. */
   readonly port: number;
   image(): Promise<string>;
@@ -27,7 +25,6 @@ const logOf = (kubectl: Kubectl, job: string): Promise<string> =>
 
 export const YARN: Queue = {
   name: 'yarn',
-  work: 'a MapReduce job',
   port: 8088,
   image: yarnImage,
   submit: (kubectl) => kubectl(['apply', '-f', join(EXAMPLES, 'yarn/wordcount.yaml')]),
@@ -63,7 +60,6 @@ const inManager = (kubectl: Kubectl, script: string): Promise<string> =>
 
 export const WORK_QUEUE: Queue = {
   name: 'workqueue',
-  work: `${TASKS} Work Queue tasks`,
   port: 9123,
   image: workQueueImage,
   submit: (kubectl) => inManager(kubectl, SUBMIT),

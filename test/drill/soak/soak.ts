@@ -10,11 +10,9 @@ import { judgeSoak, MEMORY_FROM_MINUTES } from './judgeSoak.ts';
 import { historyOf, type Observation } from './observation.ts';
 import { RECORD_FILE, SoakRun } from './soakRun.ts';
 
-const OPTIONS = { minutes: { type: 'string', default: '60' }, judge: { type: 'string' } } as const;
+const OPTIONS = { minutes: { type: 'string' }, judge: { type: 'string' } } as const;
 
 export const soak: Drill = {
-  judges:
-    'the promises of docs/promises.md on real kubelets, while the operator, a node agent, a kubelet and the API server are killed in turn',
   allowedErrors: LEASE_LOST,
   async run(say, args = []) {
     const { values } = parseArgs({ args: [...args], options: OPTIONS });

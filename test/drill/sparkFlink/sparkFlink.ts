@@ -15,7 +15,17 @@ import { sparkImage } from '../guests/sparkImage.ts';
 import { flinkImage } from './flinkImage.ts';
 import { followSection, SECTIONS, SUM_OF_SQUARES } from './guide.ts';
 import { type GuideStage, onGuideStage } from './guideStage.ts';
-import { findLeader, installShop, isFull, isTask, isWeb, NODE_CPU_MILLIS, NODES, runningCpuMillis, WEB_CPU_MILLIS } from './sharedCluster.ts';
+import {
+  findLeader,
+  installShop,
+  isFull,
+  isTask,
+  isWeb,
+  NODE_CPU_MILLIS,
+  NODES,
+  runningCpuMillis,
+  WEB_CPU_MILLIS,
+} from './sharedCluster.ts';
 
 const PROGRAMS = [
   { name: 'spark', image: () => sparkImage('3.5.7'), result: /^sum of squares: (\d+)$/m },
@@ -38,8 +48,6 @@ const isReadyScheduler: PodFilter = (pod) =>
   (pod.status?.conditions ?? []).some(({ type, status }) => type === 'Ready' && status === 'True');
 
 export const sparkFlink: Drill = {
-  judges:
-    'Spark and Flink on offers, as in their guide, take their share from a Deployment and finish a job while the leader is killed',
   async run(say, names = []) {
     if (!names.every((wanted) => PROGRAMS.some(({ name }) => name === wanted)))
       throw new Error(`${names.join(' ')}: choose spark or flink, or neither for both`);

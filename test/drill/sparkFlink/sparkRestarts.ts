@@ -26,15 +26,16 @@ const idOf = ({ metadata }: Pod) => metadata.annotations?.[ANNOTATION.frameworkI
 const sumIn = (log: string): number => Number(/^sum of squares: (\d+)$/m.exec(log)?.[1]);
 
 export const sparkRestarts: Drill = {
-  judges:
-    'Spark on offers finishes a job after its driver was killed, and two submissions of one name in cluster mode',
   async run(say) {
     say("building a stand-in for Spark's image, unless it is cached");
     const images = [await sparkImage('3.5.7')];
-    return await onGuideStage({ say, images, realNodes: NODES }, async ({ cluster, run, shell }) => {
-      await followSection(shell, SECTIONS.prepare);
-      return [...(await killDriver(cluster, run)), ...(await submitTwice(run, shell))];
-    });
+    return await onGuideStage(
+      { say, images, realNodes: NODES },
+      async ({ cluster, run, shell }) => {
+        await followSection(shell, SECTIONS.prepare);
+        return [...(await killDriver(cluster, run)), ...(await submitTwice(run, shell))];
+      },
+    );
   },
 };
 

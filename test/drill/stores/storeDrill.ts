@@ -19,7 +19,6 @@ type Say = (line: string) => void;
 const FIRST_RECORDS = 500;
 
 export const storeDrill = (store: Store): Drill => ({
-  judges: `examples/jobs/${store.name}.yaml takes ${RECORDS} acknowledged records through a rolling update, a deleted Pod, a preemption and a drain: none is lost, and each instance returns to its own data`,
   async run(say) {
     say(`building a stand-in for the image ${store.image}, unless it is cached`);
     const image = await storeImage(store);

@@ -29,8 +29,6 @@ const START_SECONDS = 20;
 type Say = (line: string) => void;
 
 export const training: Drill = {
-  judges:
-    'unchanged JobSets, LeaderWorkerSets, RayJobs and MPIJobs of two teams start whole, share GPUs and end; a wide gang, a stuck member and broken nodes block no work',
   async run(say, [part] = []) {
     const parts = Object.entries(PARTS).filter(([name]) => name === (part ?? name));
     if (parts.length === 0) throw new Error(`the parts are ${Object.keys(PARTS).join(' and ')}`);

@@ -12,10 +12,7 @@ import { PROMISES } from './judgeChapter.ts';
 import { OWNER_REFS } from './manifests.ts';
 import { type Outcome, playStory, type Stage, timeOfDay } from './playStory.ts';
 
-const OPTIONS = {
-  stories: { type: 'string', default: '20' },
-  from: { type: 'string', default: '1' },
-} as const;
+const OPTIONS = { stories: { type: 'string' }, from: { type: 'string' } } as const;
 
 /** More stories saturate the API server on two cores, and an eviction then takes seconds. */
 const SIDE_BY_SIDE = 18;
@@ -30,8 +27,6 @@ const TERMS_MS = [25_000, 80_000, 25_000];
 const STATUS_DELAY_MS = 3_000;
 
 export const unchanged: Drill = {
-  judges:
-    'seeded stories of Deployments, StatefulSets, Jobs and bare Pods on a full cluster: by their own statuses, none fails or gets stuck',
   async run(say, args = []) {
     const { values } = parseArgs({ args: [...args], options: OPTIONS });
     const [count, from] = [Number(values.stories), Number(values.from)];

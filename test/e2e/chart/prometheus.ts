@@ -6,8 +6,8 @@ import { Dashboards } from './dashboards.ts';
 import { listOf, quotaOf, roleOf, sleepers } from './manifests.ts';
 import { rendered, startMonitoring } from './monitors.ts';
 
-// Tests a few alerts as the chart installs them. The drills `alerts` and `waste` test that the
-// remaining alerts fire and resolve.
+// Tests a few alerts as the chart installs them. The drills `alerts` and `node-alerts` test that
+// most other alerts fire and resolve.
 
 /** Jobs that only sleep. Role `idle` holds 1.2 cores, and role `small` holds 0.12. */
 const JOBS = ['idle', 'small'].flatMap((role) => {

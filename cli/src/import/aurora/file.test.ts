@@ -51,8 +51,13 @@ test('converts a Service to a ServiceJob', () => {
 
 test('converts examples/jobs/pool.aurora to a job with all its processes', () => {
   const [converted] = importAurora('examples/jobs/pool.aurora', { ...choices, bind: {} });
-  const processes = ['fetch', 'start', 'watch', 'logdir', 'rotate', 'tidy'].map((name) => ({ name }));
-  expect(converted?.object).toMatchObject({ kind: 'ServiceJob', spec: { template: { processes } } });
+  const processes = ['fetch', 'start', 'watch', 'logdir', 'rotate', 'tidy'].map((name) => ({
+    name,
+  }));
+  expect(converted?.object).toMatchObject({
+    kind: 'ServiceJob',
+    spec: { template: { processes } },
+  });
 });
 
 test.each([

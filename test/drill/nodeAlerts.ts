@@ -10,8 +10,7 @@ import { tightMemory } from './tightMemory.ts';
 /** Longer than it takes for the agent's metrics to reach Prometheus. */
 const BURST_SECONDS = 45;
 
-export const waste: Drill = {
-  judges: 'on a real kubelet, the alerts about idle CPU, a silent node agent and memory fire once, and resolve',
+export const nodeAlerts: Drill = {
   async run(say) {
     const node = await LendingNode.start({ agentArgs: QUICK_ESTIMATES });
     let prometheus: Prometheus | undefined;
