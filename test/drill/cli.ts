@@ -31,7 +31,6 @@ import { CASSANDRA, KAFKA, OPENSEARCH } from './stores/stores.ts';
 import { INTERRUPTIONS, isWorker, supervise } from './supervise.ts';
 import { training } from './training/training.ts';
 import { unchanged } from './unchanged/unchanged.ts';
-import { webhook } from './webhook.ts';
 
 const PROGRAMS: Record<DrillName, Drill> = {
   alerts,
@@ -55,7 +54,6 @@ const PROGRAMS: Record<DrillName, Drill> = {
   'spark-restarts': sparkRestarts,
   training,
   unchanged,
-  webhook,
   workqueue: poolDrill(WORK_QUEUE),
   yarn: poolDrill(YARN),
 };

@@ -49,7 +49,6 @@ export const DRILLS = {
     minutes: 20,
     isInRelease: true,
   },
-  webhook: { claim: 'Jobs recover from an outage of a webhook', minutes: 1, isInRelease: false },
   postgres: {
     claim: 'The journal works behind PgBouncer, through a failover, and in each mode of TLS',
     minutes: 1,

@@ -62,7 +62,7 @@ const SUITE_BY_PATH: readonly (readonly [RegExp, Suite])[] = [
   [/^operator\/src\/api\/mesos\/operatorApi\/(?!operatorApi\.)/, 'long'],
 
   // These test the tests: they plant faults to see that the rules and gates notice.
-  [within('test', 'conformance/faults unit/gates drill/webhook'), 'long'],
+  [within('test', 'conformance/faults unit/gates'), 'long'],
   // These take more than five seconds each. They simulate hours, draw thousands of cases, fill
   // sockets, or start the command `mezzo` dozens of times.
   [within('agent-daemonset/src/actuator', 'actuator'), 'long'],

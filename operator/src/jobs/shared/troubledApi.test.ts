@@ -26,7 +26,7 @@ test.each<[string, KubeApiError]>([
     let creates = 0;
     let isDown = true;
     const create: KubeApi['create'] = async (ref, object, options) => {
-      // The outage begins after the template's dry run. The webhook drill covers an earlier one.
+      // The outage begins after the template's dry run. webhookOutage.test.ts has an earlier one.
       if (ref !== PODS || options?.dryRun === true)
         return await all.kube.create(ref, object, options);
       creates += 1;

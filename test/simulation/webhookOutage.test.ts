@@ -1,3 +1,4 @@
+import { expect, test } from '@jest/globals';
 import { LABEL } from '../../common/model/labels.ts';
 import type { KubeApi, KubeObject } from '../../common/ports/kubeApi.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
@@ -12,7 +13,6 @@ import { FakeClock } from '../support/fakeClock.ts';
 import { nodeOf } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
 import { startOperatorIn } from '../support/testOperator.ts';
-import { atMost, type Drill, type Finding, none } from './drill.ts';
 
 const STEP_MS = 1_000;
 const HOUR_MS = 3_600_000;
@@ -20,13 +20,6 @@ const NAMESPACE = 'team';
 const INSTANCES = 3;
 /** CPU of each task. The node has room for all tasks plus one. */
 const CPU_MILLIS = 500;
-
-export const webhook: Drill = {
-  async run(say) {
-    say('the hour takes some seconds');
-    return await hourWithoutWebhook();
-  },
-};
 
 /**
  * A cluster whose webhook rejects every request while `isShut` is true. The cluster records the
@@ -76,7 +69,7 @@ class GatedCluster {
 const slotOf = ({ metadata: { labels } }: KubeObject): string =>
   `${labels?.[LABEL.job]}/${labels?.[LABEL.instance]}`;
 
-async function hourWithoutWebhook(): Promise<readonly Finding[]> {
+test('while a webhook refuses Pods for an hour, jobs retry slowly and hold no capacity, and then all runs', async () => {
   const cluster = new GatedCluster();
   const { clock, api } = cluster;
   const operator = await startOperatorIn(api, clock, { kube: cluster.client() });
@@ -106,11 +99,9 @@ async function hourWithoutWebhook(): Promise<readonly Finding[]> {
   await clock.runUntil(() => cluster.running().length === 3 * INSTANCES, 10 * 60_000);
   const afterMs = clock.monotonicMs() - fromMs;
   await Promise.all([operator.stop(), clock.advance(1_000)]);
-  return [
-    atMost('creates of one task in the hour', Math.max(...cluster.creates.values()), 60),
-    atMost('dry runs of one job in the hour', Math.max(...cluster.dryRuns.values()), 60),
-    atMost('capacity held without a task', longestHeldMs / 1_000, 60, 's'),
-    none('running tasks that were touched', lost),
-    atMost('until all tasks run again', afterMs / 1_000, 75, 's'),
-  ];
-}
+  expect(Math.max(...cluster.creates.values())).toBeLessThanOrEqual(60);
+  expect(Math.max(...cluster.dryRuns.values())).toBeLessThanOrEqual(60);
+  expect(longestHeldMs).toBeLessThanOrEqual(60_000);
+  expect(lost).toEqual([]);
+  expect(afterMs).toBeLessThanOrEqual(75_000);
+});
