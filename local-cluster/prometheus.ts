@@ -20,7 +20,6 @@ export interface ScrapeTarget {
 interface Settings {
   /** The address to listen on. Default: loopback. */
   readonly host?: string | undefined;
-  readonly honorLabels?: boolean;
   /** Settings of each scrape job, in Prometheus's own form, by the job's name. */
   readonly jobs?: Readonly<Record<string, object>>;
 }
@@ -55,11 +54,7 @@ export class Prometheus {
   static async start(
     dir: string,
     rules: string,
-    {
-      host = '127.0.0.1',
-      honorLabels = true,
-      jobs = { mezzo: { honor_labels: honorLabels } },
-    }: Settings = {},
+    { host = '127.0.0.1', jobs = { mezzo: { honor_labels: true } } }: Settings = {},
   ): Promise<Prometheus> {
     const { prometheus: binary } = await ensureAssets(['prometheus']);
     const [port = 0] = await freePorts(1);

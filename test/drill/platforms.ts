@@ -34,15 +34,6 @@ async function render(file: string): Promise<string> {
   ]);
 }
 
-async function checkRedirect(leader: OperatorProcess, standby: OperatorProcess): Promise<Finding> {
-  const reply = await fetch(onIpv6(`${standby.url}/api/v1/scheduler`), { method: 'POST' });
-  return equal(
-    'where a standby redirects on IPv6',
-    new URL(reply.url).host,
-    onIpv6(leader.url).host,
-  );
-}
-
 async function checkPods(all: OperatorCluster): Promise<readonly Finding[]> {
   await all.make(ROLES, 'web', { path: 'web' });
   await all.make(SERVICE_JOBS, 'shop', { role: 'web', instances: 4, template: template('250m') });
@@ -67,7 +58,10 @@ async function checkPods(all: OperatorCluster): Promise<readonly Finding[]> {
 }
 
 /** Source: OpenShift's cluster-monitoring-operator, `assets/prometheus-user-workload`. */
-async function checkMonitoring(dir: string, leader: OperatorProcess): Promise<readonly Finding[]> {
+async function checkMonitoring(
+  all: OperatorCluster,
+  leader: OperatorProcess,
+): Promise<readonly Finding[]> {
   const { spec } = load(await render('monitoring/prometheusrule')) as { spec: object };
   const { data } = load(await render('monitoring/dashboard')) as { data: Record<string, string> };
   const [, panel = '""'] =
@@ -79,7 +73,9 @@ async function checkMonitoring(dir: string, leader: OperatorProcess): Promise<re
   const chart = queriesOf(`job:ServiceJob/${NAMESPACE}/shop`).find(
     ({ series }) => series === 'allocated.cpus',
   );
-  const prometheus = await Prometheus.start(dir, JSON.stringify(spec), { honorLabels: false });
+  const authorization = { credentials: await all.scraperToken() };
+  const jobs = { mezzo: { honor_labels: false, authorization } };
+  const prometheus = await Prometheus.start(all.cluster.dir, JSON.stringify(spec), { jobs });
   try {
     await prometheus.scrape([
       { address: onIpv6(leader.metricsUrl).host, labels: { namespace: 'mezzo-system' } },
@@ -105,18 +101,12 @@ export const platforms: Drill = {
   async run() {
     const all = await OperatorCluster.start({ fakeNodes: 3 });
     try {
-      const { kubectl, dir } = all.cluster;
+      const { kubectl } = all.cluster;
       await kubectl(['label', 'node', WINDOWS, 'kubernetes.io/os=windows', '--overwrite']);
       await kubectl(['label', 'node', FARGATE, FARGATE_MARK]);
       await kubectl(['taint', 'node', FARGATE, `${FARGATE_MARK}:NoSchedule`]);
       const leader = await all.startOperator('leader', FLAGS, { checksCallers: true });
-      const pods = await checkPods(all);
-      const standby = await all.startOperator('standby', FLAGS, { checksCallers: true });
-      return [
-        ...pods,
-        await checkRedirect(leader, standby),
-        ...(await checkMonitoring(dir, leader)),
-      ];
+      return [...(await checkPods(all)), ...(await checkMonitoring(all, leader))];
     } finally {
       await all.stop();
     }

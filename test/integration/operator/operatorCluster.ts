@@ -130,7 +130,8 @@ export class OperatorCluster {
       throw new Error(await describeEnd(child), { cause });
     });
     const isLeading = async () => {
-      const headers = node.checksCallers === true ? await this.#scraperHeaders() : {};
+      const headers =
+        node.checksCallers === true ? { authorization: `Bearer ${await this.scraperToken()}` } : {};
       const signal = AbortSignal.timeout(3_000);
       const response = await fetch(`${metricsUrl}/metrics`, { headers, signal });
       return /^mezzo_leader 1$/m.test(await response.text());
@@ -138,8 +139,8 @@ export class OperatorCluster {
     return { url: `http://127.0.0.1:${httpPort}`, metricsUrl, process: child, isLeading };
   }
 
-  /** The credentials of a service account that may read metrics. */
-  async #scraperHeaders(): Promise<Record<string, string>> {
+  /** The token of a service account that may read metrics. */
+  async scraperToken(): Promise<string> {
     await this.cluster.apply(`
 {apiVersion: v1, kind: ServiceAccount, metadata: {name: scraper, namespace: kube-system}}
 ---
@@ -149,7 +150,7 @@ metadata: {name: scraper}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: 'system:monitoring'}
 subjects: [{kind: ServiceAccount, name: scraper, namespace: kube-system}]`);
     const create = ['create', 'token', 'scraper', '-n', 'kube-system', '--audience=mezzo'];
-    return { authorization: `Bearer ${(await this.cluster.kubectl(create)).trim()}` };
+    return (await this.cluster.kubectl(create)).trim();
   }
 
   /**
