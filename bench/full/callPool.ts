@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { connectTo, type Reply, type Target } from '../../test/support/rawHttp.ts';
+import { connectTo, type Reply, type Target } from './rawHttp.ts';
 
 interface PendingRequest {
   readonly text: string;

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Offer, SchedulerEvent } from '../../client/index.ts';
-import { openStream, postText, type Target } from '../../test/support/rawHttp.ts';
 import { CallPool } from './callPool.ts';
+import { openStream, postText, type Target } from './rawHttp.ts';
 import { TASK_RESOURCES } from './seed.ts';
 
 const CONNECTIONS = 4;
