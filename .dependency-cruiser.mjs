@@ -5,6 +5,7 @@ const MODULES = [
   'common/model',
   'common/ports',
   'common/schema',
+  'common/explain',
   'common/manifests',
   'common/system',
   'common/kube',
@@ -56,7 +57,7 @@ const PROGRAMS =
 
 /** Code without I/O. `.oxlintrc.json` bans the clock and randomness in the same files. */
 const PURE = [
-  '^common/model/',
+  '^common/(model|explain)/',
   '^operator/src/allocator/',
   '^operator/src/sharing/',
   '^operator/src/placement/(?!gather/)',

@@ -2,12 +2,13 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
+import { EVICTION_RULE_WORDS } from '../../common/explain/evictionRules.ts';
 import { rolePath } from '../../common/model/ids.ts';
 import type { TaskGroup } from '../../common/model/job.ts';
 import { formatResources } from '../../common/schema/quantity.ts';
 import type { RoleSpec } from '../../operator/src/allocator/types.ts';
 import { decidePreemption } from '../../operator/src/placement/preemption/decidePreemption.ts';
-import { EVICTION_RULES } from '../../operator/src/sharing/rank.ts';
+import { EVICTION_RULES, type EvictionRule } from '../../operator/src/sharing/rank.ts';
 import { classOf } from '../../operator/src/sharing/taskClasses.ts';
 import type { TaskView } from '../../operator/src/tasks/taskView.ts';
 import {
@@ -178,8 +179,10 @@ const ROWS = readFileSync(PAGE, 'utf8')
   .map((line) => line.slice(2, -2).split(' | '))
   .map(([title = '', , , recorded]) => ({ title, recorded, ...OBSTACLES[title] }));
 
+const titleOf = ({ name }: EvictionRule): string => EVICTION_RULE_WORDS[name].title;
+
 test('the page has the rows of the code, in their order', () => {
-  const titles = Object.values(EVICTION_RULES).map(({ title }) => title);
+  const titles = Object.values(EVICTION_RULES).map(titleOf);
   expect(ROWS.map(({ title }) => title)).toEqual(titles);
   expect(Object.keys(OBSTACLES)).toEqual(titles);
   expect(Object.keys(SCENES)).toEqual(titles);
@@ -190,7 +193,7 @@ describe.each(ROWS)('the rule "$title"', ({ title, delays, protectedPods, burst,
 
   test('decides in its case, and is recorded under its name', () => {
     const plan = planIn(scene);
-    expect(plan?.rules.map((rule) => rule.title)).toEqual([title]);
+    expect(plan?.rules.map(titleOf)).toEqual([title]);
     expect(`\`${plan?.rule}\``).toBe(recorded);
   });
 

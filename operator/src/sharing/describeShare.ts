@@ -1,3 +1,4 @@
+import { nameRules } from '../../../common/explain/evictionRules.ts';
 import { GRADE } from '../../../common/model/grade.ts';
 import { NAMESPACE_TIER } from '../../../common/model/guest.ts';
 import { memoize } from '../../../common/model/memo.ts';
@@ -7,7 +8,7 @@ import { pastShareOf } from '../allocator/effectiveWeight.ts';
 import { shortList } from '../capacity/rolePermissions.ts';
 import { ownPath } from './decideEntitlements.ts';
 import type { Level } from './levels.ts';
-import { EVICTION_RULES, nameRules } from './rank.ts';
+import { EVICTION_RULES } from './rank.ts';
 import type { ShareBook } from './shareBook.ts';
 import type { ShareBooks } from './shareBooks.ts';
 import { Taker } from './taker.ts';
@@ -55,7 +56,7 @@ export function describeShare(
   const borrowers = `${nameRoles(roles)} ${roles.length === 1 ? 'borrows' : 'borrow'}`;
   const owed = level.isGuaranteed ? 'guarantee' : 'fair share';
   const fact = `role ${waiting.role} is below its ${owed}${where} while ${borrowers} capacity`;
-  const rule = nameRules([EVICTION_RULES[level.isGuaranteed ? 'guarantee' : 'fairShare']]);
+  const rule = nameRules([level.isGuaranteed ? 'Guarantee' : 'FairShare']);
   if (due.length === 0) return `${fact}, ${howToTurnOn(level)} (${rule})`;
   return isBlocked ? fact : `${fact}, ${coming ? whenItComes(level) : ONLY_WITH_CONSENT} (${rule})`;
 }

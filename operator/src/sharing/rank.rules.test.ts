@@ -1,14 +1,7 @@
 import { expect, test } from '@jest/globals';
+import { nameRules } from '../../../common/explain/evictionRules.ts';
 import { rolePath } from '../../../common/model/ids.ts';
-import {
-  EVICTION_RULES,
-  isForShare,
-  isReclaim,
-  nameRules,
-  needsReclaim,
-  type Rank,
-  ruleFor,
-} from './rank.ts';
+import { EVICTION_RULES, isForShare, isReclaim, needsReclaim, type Rank, ruleFor } from './rank.ts';
 
 const SPARE: Rank = { role: rolePath('a'), tier: 'preemptible', priority: 0 };
 const [PRODUCTION, REVOCABLE] = [{ tier: 'production' }, { tier: 'revocable' }] as const;
@@ -46,7 +39,5 @@ test('a task needs reclaim unless it is revocable or preempts by its tier', () =
 });
 
 test('a message names each rule by its title', () => {
-  expect(nameRules([EVICTION_RULES.higherTier, EVICTION_RULES.guarantee])).toBe(
-    'eviction rule "higher tier" or "guarantee"',
-  );
+  expect(nameRules(['HigherTier', 'Guarantee'])).toBe('eviction rule "higher tier" or "guarantee"');
 });

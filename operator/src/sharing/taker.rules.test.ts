@@ -23,27 +23,27 @@ const first = (classes: readonly CountedClass[]) => classes[0] as CountedClass;
 // A task of the first waiting class asks for one of the first running class.
 // biome-ignore format: a table
 test.each<BookSetting & { when: string; rule?: string; isBorrowed: boolean }>([
-  { when: 'it is beyond its share', running: [tasksOf('a', 7)], rule: 'fair share', isBorrowed: true },
+  { when: 'it is beyond its share', running: [tasksOf('a', 7)], rule: 'FairShare', isBorrowed: true },
   { when: 'it has just its share', running: [tasksOf('a', 6)], isBorrowed: false },
-  { when: 'it is revocable, even within a guarantee', roles: [FAIR, guaranteed('a', 4)], running: [tasksOf('a', 1, REVOCABLE)], rule: 'fair share', isBorrowed: true },
-  { when: 'production asks', waiting: [tasksOf('b', 1, { tier: 'production' })], rule: 'fair share', isBorrowed: true },
+  { when: 'it is revocable, even within a guarantee', roles: [FAIR, guaranteed('a', 4)], running: [tasksOf('a', 1, REVOCABLE)], rule: 'FairShare', isBorrowed: true },
+  { when: 'production asks', waiting: [tasksOf('b', 1, { tier: 'production' })], rule: 'FairShare', isBorrowed: true },
   { when: 'it is production', roles: OWED, running: [tasksOf('a', 12, { tier: 'production' })], isBorrowed: false },
-  { when: 'it is only beyond its base share', running: [tasksOf('a', 5), LITTLE], rule: 'base share', isBorrowed: false },
+  { when: 'it is only beyond its base share', running: [tasksOf('a', 5), LITTLE], rule: 'BaseShare', isBorrowed: false },
   { when: 'it has just its base share', running: [tasksOf('a', 4), LITTLE], isBorrowed: false },
   { when: 'the taker has its base share too', running: [tasksOf('a', 5), tasksOf('b', 4), LITTLE], isBorrowed: false },
-  { when: 'a guarantee asks for a task within its share', roles: OWED, running: [tasksOf('a', 1)], rule: 'guarantee', isBorrowed: false },
+  { when: 'a guarantee asks for a task within its share', roles: OWED, running: [tasksOf('a', 1)], rule: 'Guarantee', isBorrowed: false },
   { when: 'it is within its own guarantee', roles: [...OWED, guaranteed('a', 2)], running: [tasksOf('a', 2)], isBorrowed: false },
   { when: 'only other tasks of its role are not', roles: [...OWED, guaranteed('a', 2)], running: [tasksOf('a', 2, { priority: 1 }), tasksOf('a', 2)], isBorrowed: false },
-  { when: 'its guarantee names none of its resources', roles: [...OWED, roleWith('a', { guarantees: { mem: 9 } })], running: [tasksOf('a', 1)], rule: 'guarantee', isBorrowed: false },
-  { when: 'its guarantee lacks its device, which is short', roles: [...OWED, guaranteed('a', 4)], capacity: { cpus: 12_000, gpus: 1000 }, running: [tasksOf('a', 1, { resources: { cpus: 1000, gpus: 1000 } })], waiting: [ALL_B, tasksOf('c', 1, { resources: { cpus: 1000, gpus: 1000 } })], rule: 'guarantee', isBorrowed: true },
+  { when: 'its guarantee names none of its resources', roles: [...OWED, roleWith('a', { guarantees: { mem: 9 } })], running: [tasksOf('a', 1)], rule: 'Guarantee', isBorrowed: false },
+  { when: 'its guarantee lacks its device, which is short', roles: [...OWED, guaranteed('a', 4)], capacity: { cpus: 12_000, gpus: 1000 }, running: [tasksOf('a', 1, { resources: { cpus: 1000, gpus: 1000 } })], waiting: [ALL_B, tasksOf('c', 1, { resources: { cpus: 1000, gpus: 1000 } })], rule: 'Guarantee', isBorrowed: true },
   { when: 'nobody else wants that device', roles: [...OWED, guaranteed('a', 4)], capacity: { cpus: 12_000, gpus: 1000 }, running: [tasksOf('a', 1, { resources: { cpus: 1000, gpus: 1000 } })], isBorrowed: false },
-  { when: 'its guarantee is exceeded in one resource', roles: [...OWED, roleWith('a', { guarantees: { cpus: 1000, mem: 9 } })], running: [tasksOf('a', 2, { resources: { cpus: 1000, mem: 1 } })], rule: 'guarantee', isBorrowed: false },
+  { when: 'its guarantee is exceeded in one resource', roles: [...OWED, roleWith('a', { guarantees: { cpus: 1000, mem: 9 } })], running: [tasksOf('a', 2, { resources: { cpus: 1000, mem: 1 } })], rule: 'Guarantee', isBorrowed: false },
   { when: 'its parent is within a guarantee', roles: [...OWED, guaranteed('p', 4)], running: [tasksOf('p/a', 4, { resources: { cpus: 1000, mem: 1 } })], waiting: [ALL_B, tasksOf('p/b', 9)], isBorrowed: false },
-  { when: 'that parent is not, with the lost member of a gang', roles: [...OWED, guaranteed('p', 4)], running: [tasksOf('p/a', 4, { gang: { minCount: 5 } })], waiting: [ALL_B, tasksOf('p/a', 1, { gang: { minCount: 5 } })], rule: 'guarantee', isBorrowed: false },
-  { when: 'that parent is also above the taker', roles: [{ ...reclaiming('Guarantee', 'p'), guarantees: cpus(12) }, guaranteed('p/b', 2)], running: [tasksOf('p/a', 12)], waiting: [tasksOf('p/b', 2)], rule: 'guarantee', isBorrowed: true },
+  { when: 'that parent is not, with the lost member of a gang', roles: [...OWED, guaranteed('p', 4)], running: [tasksOf('p/a', 4, { gang: { minCount: 5 } })], waiting: [ALL_B, tasksOf('p/a', 1, { gang: { minCount: 5 } })], rule: 'Guarantee', isBorrowed: false },
+  { when: 'that parent is also above the taker', roles: [{ ...reclaiming('Guarantee', 'p'), guarantees: cpus(12) }, guaranteed('p/b', 2)], running: [tasksOf('p/a', 12)], waiting: [tasksOf('p/b', 2)], rule: 'Guarantee', isBorrowed: true },
 ])('the rule for a running task if $when: $rule', ({ running = [ALL_A], waiting = [ALL_B], rule, isBorrowed, ...rest }) => {
   const taker = new Taker(bookOf({ ...rest, running, waiting }), first(waiting));
-  expect([taker.ruleFor(first(running))?.title, taker.isBorrowed(first(running))]).toEqual([rule, isBorrowed]);
+  expect([taker.ruleFor(first(running))?.name, taker.isBorrowed(first(running))]).toEqual([rule, isBorrowed]);
 });
 
 test('a victim is judged in its own pool, with the guarantees that are written for that pool', () => {
@@ -54,20 +54,20 @@ test('a victim is judged in its own pool, with the guarantees that are written f
       x: { roles: OWED, waiting: [ALL_B] },
       y: { roles: [], running: [victim] },
     });
-    return new Taker(books.in('x'), ALL_B).ruleFor(victim)?.title;
+    return new Taker(books.in('x'), ALL_B).ruleFor(victim)?.name;
   };
-  expect([4, 5].map(ruleFor)).toEqual([undefined, 'guarantee']);
+  expect([4, 5].map(ruleFor)).toEqual([undefined, 'Guarantee']);
 });
 
 // biome-ignore format: a table
 test.each<BookSetting & { when: string; victim?: TaskClass; rule?: string }>([
-  { when: 'it is below its share', rule: 'fair share' },
-  { when: 'it is below its guarantee', roles: OWED, rule: 'guarantee' },
+  { when: 'it is below its share', rule: 'FairShare' },
+  { when: 'it is below its guarantee', roles: OWED, rule: 'Guarantee' },
   { when: 'it has its share', running: [tasksOf('b', 6)] },
   { when: 'reclaim is off', roles: [guaranteed('b', 1)] },
   { when: 'the task is preemptible instead', victim: ALL_B },
 ])('a role reclaims its own revocable task if $when: $rule', ({ victim = tasksOf('b', 1, REVOCABLE), rule, ...setting }) => {
-  expect(new Taker(bookOf({ ...setting, waiting: [ALL_A, ALL_B] }), ALL_B).ruleInOwnRole(victim)?.title).toBe(rule);
+  expect(new Taker(bookOf({ ...setting, waiting: [ALL_A, ALL_B] }), ALL_B).ruleInOwnRole(victim)?.name).toBe(rule);
 });
 
 // biome-ignore format: a table
@@ -116,14 +116,14 @@ test.each<BookSetting & { when: string; taker: CountedClass; takerIs?: keyof typ
 
 // biome-ignore format: a table
 test.each<BookSetting & { when: string; asks?: CountedClass; starts?: CountedClass; rule?: string }>([
-  { when: 'it would be beyond its share', rule: 'fair share' },
+  { when: 'it would be beyond its share', rule: 'FairShare' },
   { when: 'it would be within', running: [tasksOf('a', 5)] },
-  { when: 'its whole gang would be beyond', running: [], starts: tasksOf('a', 7, { gang: { minCount: 7 } }), rule: 'fair share' },
-  { when: 'a guarantee asks', roles: OWED, running: [], rule: 'guarantee' },
+  { when: 'its whole gang would be beyond', running: [], starts: tasksOf('a', 7, { gang: { minCount: 7 } }), rule: 'FairShare' },
+  { when: 'a guarantee asks', roles: OWED, running: [], rule: 'Guarantee' },
   { when: 'the waiting role has its share', running: [tasksOf('a', 6), tasksOf('b', 6)] },
   { when: 'the waiting task is revocable', asks: tasksOf('b', 1, REVOCABLE) },
   { when: 'both are in one role', running: [tasksOf('a', 5)], asks: ALL_A, starts: tasksOf('a', 1, { resources: cpus(7) }), waiting: [ALL_B] },
 ])('the rule for a task that is about to start if $when: $rule', ({ asks = ALL_B, starts = ALL_A, running = [tasksOf('a', 6)], waiting = [], rule, ...setting }) => {
   const book = bookOf({ ...setting, running, waiting: [asks, starts, ...waiting] });
-  expect(ruleOnceStarted(book, asks, starts)?.title).toBe(rule);
+  expect(ruleOnceStarted(book, asks, starts)?.name).toBe(rule);
 });

@@ -160,6 +160,6 @@ test('a plan with victims of two rules is recorded under the first', () => {
     tasks: 1,
   });
   expect(plans).toMatchObject([
-    { rule: 'PriorityWithinRole', rules: [{ title: 'higher tier' }, { title: 'higher priority' }] },
+    { rule: 'PriorityWithinRole', rules: [{ name: 'HigherTier' }, { name: 'HigherPriority' }] },
   ]);
 });

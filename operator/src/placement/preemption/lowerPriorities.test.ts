@@ -81,8 +81,8 @@ test.each<Row>([
 });
 
 test('the plan names both rules', () => {
-  const titles = decide({}).plans.flatMap(({ rules }) => rules.map(({ title }) => title));
-  expect(titles).toEqual(['higher priority', 'guarantee']);
+  const names = decide({}).plans.flatMap(({ rules }) => rules.map(({ name }) => name));
+  expect(names).toEqual(['HigherPriority', 'Guarantee']);
 });
 
 test('a task that exceeds the guarantee does not examine the lower priorities again', () => {

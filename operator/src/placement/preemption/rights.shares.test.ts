@@ -186,34 +186,34 @@ const replicaGuest = asGuest(task('a', 3, 'A', { createdAtMs: 1000 }), {}, 'Depl
 // biome-ignore format: a table
 test.each<Case & { joins?: true; rule?: string; changesAt?: number; isExempt?: boolean }>([
   { when: 'it is safe in a contest', ...IN_CONTEST, terms: waited(0, 799), changesAt: 800, isExempt: true },
-  { when: 'that time is over', ...IN_CONTEST, terms: waited(0, 800), rule: 'fair share' },
-  { when: 'a guarantee meets that contest', ...IN_CONTEST, roles: GUARANTEE, terms: waited(0, 799), rule: 'guarantee' },
-  { when: 'a drained essential task does', ...IN_CONTEST, group: SERVICE, terms: { ...waited(0, 799), drained: 1 }, rule: 'fair share' },
+  { when: 'that time is over', ...IN_CONTEST, terms: waited(0, 800), rule: 'FairShare' },
+  { when: 'a guarantee meets that contest', ...IN_CONTEST, roles: GUARANTEE, terms: waited(0, 799), rule: 'Guarantee' },
+  { when: 'a drained essential task does', ...IN_CONTEST, group: SERVICE, terms: { ...waited(0, 799), drained: 1 }, rule: 'FairShare' },
   { when: 'an essential task was not drained', group: SERVICE, terms: waited(2, 2), changesAt: 32 },
-  { when: 'its gang borrows', tasks: gangOf(2, 6), ...LATER, rule: 'fair share' },
+  { when: 'its gang borrows', tasks: gangOf(2, 6), ...LATER, rule: 'FairShare' },
   { when: 'its gang borrows only with a member that is about to start', tasks: gangOf(2, 3), joins: true, ...LATER },
-  { when: 'that gang has a spare member', tasks: gangOf(3, 2), joins: true, ...LATER, rule: 'fair share' },
+  { when: 'that gang has a spare member', tasks: gangOf(3, 2), joins: true, ...LATER, rule: 'FairShare' },
   { when: 'its part of a gang awaits a member', tasks: [...partOf('a', 1, 6), ...partOf('b', 1, 0)], joins: true, ...LATER },
-  { when: 'it is in no gang, and a peer is about to start', tasks: [task('g', 6, 'A', { createdAtMs: 1000 })], joins: true, ...LATER, rule: 'fair share' },
+  { when: 'it is in no gang, and a peer is about to start', tasks: [task('g', 6, 'A', { createdAtMs: 1000 })], joins: true, ...LATER, rule: 'FairShare' },
   { when: 'it is a guest that cannot be evicted', tasks: [asGuest(task('a', 12), { isEvictable: false })] },
   { when: 'it is the peer of a rollout, and rolls out too', tasks: [task('a', 12, 'A', { ...OWN, rolloutSize: 2 })], ...GROWING },
-  { when: 'a rollout meets it in another role', ...GROWING, rule: 'fair share' },
-  { when: 'a rollout meets it at a lower priority', tasks: [task('a', 12, 'A', { ...OWN, priority: -1 })], ...GROWING, rule: 'higher priority' },
+  { when: 'a rollout meets it in another role', ...GROWING, rule: 'FairShare' },
+  { when: 'a rollout meets it at a lower priority', tasks: [task('a', 12, 'A', { ...OWN, priority: -1 })], ...GROWING, rule: 'HigherPriority' },
   { when: 'it is the peer of a rollout, within a guarantee', tasks: [task('a', 2, 'A', OWN)], roles: [FAIR, guaranteed('web', 2)], ...GROWING },
   { when: 'it is too young for the guarantee of production', tasks: [replicaGuest], group: FIXED, roles: GUARANTEE, terms: waited(0, 100), changesAt: 301, isExempt: true },
-  { when: 'production meets that guest beyond its share', tasks: [{ ...replicaGuest, resources: { cpus: 12_000 } }], group: FIXED, others: [groupOf('other', 3)], rule: 'higher tier' },
-  { when: 'production meets it without any shares', tasks: [replicaGuest], group: FIXED, input: { books: undefined }, rule: 'higher tier' },
-  { when: "production meets Mezzo's own last replica", tasks: [task('a', 3, 'A', { isService: true })], group: FIXED, rule: 'higher tier' },
+  { when: 'production meets that guest beyond its share', tasks: [{ ...replicaGuest, resources: { cpus: 12_000 } }], group: FIXED, others: [groupOf('other', 3)], rule: 'HigherTier' },
+  { when: 'production meets it without any shares', tasks: [replicaGuest], group: FIXED, input: { books: undefined }, rule: 'HigherTier' },
+  { when: "production meets Mezzo's own last replica", tasks: [task('a', 3, 'A', { isService: true })], group: FIXED, rule: 'HigherTier' },
   { when: 'a task of a default rank meets it under a budget', tasks: [{ ...LARGE, pod: { ...LARGE.pod, budget: { name: 'pdb', desiredHealthy: 1 } } }], group: { priority: 1, isRankedByDefault: true }, isExempt: true },
   { when: 'it is entitled beyond its base share', ...BEYOND_BASE },
-  { when: 'the last resort meets it', ...BEYOND_BASE, terms: { isLastResort: true }, rule: 'base share' },
-  { when: 'nothing is known about Pods', input: { cluster: undefined }, rule: 'fair share' },
+  { when: 'the last resort meets it', ...BEYOND_BASE, terms: { isLastResort: true }, rule: 'BaseShare' },
+  { when: 'nothing is known about Pods', input: { cluster: undefined }, rule: 'FairShare' },
 ])('the rule that evicts a task if $when: $rule', ({ joins, rule, changesAt = Infinity, isExempt = false, ...row }) => {
   const { rights, state, tasks } = situation(row);
   const victim = tasks[0] as TaskView;
   const { gang } = state.order.standingOf(victim);
   if (joins) state.forecast.place(groupOf('batch', 0, { jobUid: 'g', resources: victim.resources, ...(gang && { gang }) }), A);
-  expect([rights.ruleFor(victim)?.title, rights.changesAtMs, rights.hasMetExempt]).toEqual([rule, changesAt * 1000, isExempt]);
+  expect([rights.ruleFor(victim)?.name, rights.changesAtMs, rights.hasMetExempt]).toEqual([rule, changesAt * 1000, isExempt]);
 });
 
 const rollout = (count: number) =>

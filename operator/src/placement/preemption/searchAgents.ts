@@ -1,8 +1,9 @@
+import { nameRules } from '../../../../common/explain/evictionRules.ts';
 import { addCount, entryOf } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
-import { nameRules } from '../../sharing/rank.ts';
+import { namesOf } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { countedSentence, vetoText } from '../vetoes.ts';
 import type { AgentObstacle, Failure } from './agentObstacle.ts';
@@ -168,7 +169,7 @@ function whyBlocked(candidates: Candidates, { victims }: Found): string {
   const rules = [
     ...new Set(victims.flatMap((task) => candidates.rights.ruleWithConsent(task) ?? [])),
   ];
-  const ground = rules.length === 0 ? '' : ` (${nameRules(rules)})`;
+  const ground = rules.length === 0 ? '' : ` (${nameRules(namesOf(rules))})`;
   const limits = { limitOf: (task: TaskView) => candidates.limitOf(task) };
   const causes = victims
     .filter((task, at) => !isAllowed(limits, victims.slice(0, at), task))

@@ -97,16 +97,16 @@ test.each<ClusterSetting & { when: string; group?: Partial<TaskGroup>; given: re
 // room of `large`. But if `x` stays, `org` may need more than its share.
 // biome-ignore format: a table
 test.each<{ when: string; spared?: string; rest: string; was?: keyof typeof EVICTION_RULES; inOtherPool?: true; drafts: string; rule: string }>([
-  { when: 'the branch stays within its share', rest: 'batch', drafts: 'B: large, B:', rule: 'fair share' },
-  { when: 'it would not', rest: 'org/b', drafts: 'A: x, B: large', rule: 'guarantee' },
-  { when: 'the other victim is not reclaimed', rest: 'org/b', was: 'higherPriority', drafts: 'B: large, B:', rule: 'higher priority' },
-  { when: 'the spared task is in another branch', spared: 'third', rest: 'org/b', drafts: 'B: large, B:', rule: 'guarantee' },
-  { when: 'a third task is in another pool', rest: 'batch', inOtherPool: true, drafts: 'P:, A: x, B: large', rule: 'guarantee' },
+  { when: 'the branch stays within its share', rest: 'batch', drafts: 'B: large, B:', rule: 'FairShare' },
+  { when: 'it would not', rest: 'org/b', drafts: 'A: x, B: large', rule: 'Guarantee' },
+  { when: 'the other victim is not reclaimed', rest: 'org/b', was: 'higherPriority', drafts: 'B: large, B:', rule: 'HigherPriority' },
+  { when: 'the spared task is in another branch', spared: 'third', rest: 'org/b', drafts: 'B: large, B:', rule: 'Guarantee' },
+  { when: 'a third task is in another pool', rest: 'batch', inOtherPool: true, drafts: 'P:, A: x, B: large', rule: 'Guarantee' },
 ])('tasks that reclaim keep "$drafts" if $when', ({ spared = 'org/b', rest, was = 'guarantee', inOtherPool, drafts, rule }) => {
   const [group, large] = [groupOf('org/a', 2), task('large', 4, 'B')];
   const tasks = [task('x', 2, 'A', { role: spared }), large, task('c', 4, 'C'), task('d', 2, 'C', { role: rest })];
   const agents = [cpuAgent('A', 2), cpuAgent('B', 4), cpuAgent('C', 6), ...(inOtherPool ? [poolAgent('P', 2, 'p')] : [])];
   const state = sharedState({ agents, tasks, roles: [FAIR, reclaiming('FairShare', 'org')] }, [[group, 2]]);
   const { lines, rules } = spare(state, group, [...(inOtherPool ? [['P', ''] as const] : []), ['A', 'x'], ['B', 'large']], was);
-  expect([lines, rules.get(large)?.title]).toEqual([drafts, rule]);
+  expect([lines, rules.get(large)?.name]).toEqual([drafts, rule]);
 });

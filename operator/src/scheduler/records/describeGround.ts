@@ -1,8 +1,9 @@
+import { EVICTION_RULE_WORDS, nameRules } from '../../../../common/explain/evictionRules.ts';
 import {
   EVICTION_RULES,
   type EvictionRule,
   isReclaim,
-  nameRules,
+  namesOf,
   rankOfWaiting,
   ruleFor,
 } from '../../sharing/rank.ts';
@@ -14,7 +15,9 @@ import type { Preemption, Workload } from '../workload.ts';
  * the field `rule`, so the record names them in its message. Records of earlier releases name none.
  */
 export const rulesOf = ({ message }: Pick<Preemption, 'message'>): readonly EvictionRule[] =>
-  Object.values(EVICTION_RULES).filter(({ title }) => message?.includes(`"${title}"`));
+  Object.values(EVICTION_RULES).filter(({ name }) =>
+    message?.includes(`"${EVICTION_RULE_WORDS[name].title}"`),
+  );
 
 /** Returns those rows of a preemption that may have decided about this victim. */
 export function rulesAgainst(
@@ -32,5 +35,5 @@ export function rulesAgainst(
 
 export function withGround(message: string, rules: readonly EvictionRule[]): string {
   if (rules[0] === undefined) return message;
-  return `${message}; ${nameRules(rules)}${rules[1] ? '' : `: ${rules[0].sentence}`}`;
+  return `${message}; ${nameRules(namesOf(rules))}${rules[1] ? '' : `: ${EVICTION_RULE_WORDS[rules[0].name].sentence}`}`;
 }
