@@ -2,7 +2,7 @@ import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { ADHOC_JOBS, type AdhocJobObject } from '../../common/schema/mezzoKinds.ts';
 import { NAMESPACE } from '../../test/simulation/jobs.ts';
-import type { Change, JobPlan } from '../../test/simulation/untidy/changes.ts';
+import type { Change, JobPlan } from '../../test/simulation/model/changes.ts';
 import { job, nodes, quota, reclaiming, role, type Trial } from '../../test/support/trial.ts';
 import { exactly } from './poolRows.ts';
 import { type Row } from './row.ts';

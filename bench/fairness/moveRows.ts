@@ -1,3 +1,4 @@
+import type { JobPlan } from '../../test/simulation/model/changes.ts';
 import {
   ALLOWS_EXTRA,
   breakNewPods,
@@ -5,7 +6,6 @@ import {
   uidsOf,
   watchFewest,
 } from '../../test/simulation/training/moveFixtures.ts';
-import type { JobPlan } from '../../test/simulation/untidy/changes.ts';
 import { job, nodes, role, type Trial } from '../../test/support/trial.ts';
 import { after, type Row } from './row.ts';
 

@@ -1,6 +1,6 @@
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
-import type { Change } from '../../test/simulation/untidy/changes.ts';
+import type { Change } from '../../test/simulation/model/changes.ts';
 import { job, nodes, role, type Trial } from '../../test/support/trial.ts';
 import { after, type Row } from './row.ts';
 

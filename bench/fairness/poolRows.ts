@@ -2,7 +2,7 @@ import { PLACEHOLDER_LABEL } from '../../common/model/labels.ts';
 import { PODS, PRIORITY_CLASSES } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { QUOTAS, type QuotaObject } from '../../common/schema/mezzoKinds.ts';
-import type { Change, JobPlan } from '../../test/simulation/untidy/changes.ts';
+import type { Change, JobPlan } from '../../test/simulation/model/changes.ts';
 import { job, nodes, quota, reclaiming, role, type Trial } from '../../test/support/trial.ts';
 import { after, type Row } from './row.ts';
 

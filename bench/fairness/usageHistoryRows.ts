@@ -1,6 +1,6 @@
 import { CONFIG_MAPS, EVENTS } from '../../common/schema/kubeKinds.ts';
+import type { Change } from '../../test/simulation/model/changes.ts';
 import { configFor } from '../../test/simulation/swarm/stageFor.ts';
-import type { Change } from '../../test/simulation/untidy/changes.ts';
 import { job, nodes, quota, role, type Trial } from '../../test/support/trial.ts';
 import { exactly } from './poolRows.ts';
 import { type Row } from './row.ts';

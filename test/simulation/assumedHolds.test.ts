@@ -3,8 +3,8 @@ import { PretendFramework } from '../support/pretendFramework.ts';
 import { Deployment } from './guests/controllers.ts';
 import { isBlockingPod } from './guests/guestFacts.ts';
 import { GuestWorld } from './guests/guestWorld.ts';
+import { editService } from './model/changes.ts';
 import { ALLOWS_EXTRA, heldRoom, recordsOf, startWithMoves } from './training/moveFixtures.ts';
-import { editService } from './untidy/changes.ts';
 
 /** A plan holds its room from its decision on, while the API server is still asked and written to. */
 

@@ -2,10 +2,10 @@ import { expect, test } from '@jest/globals';
 import { LABEL } from '../../common/model/labels.ts';
 import { nodes, quota, role } from '../support/trial.ts';
 import { onNode } from './jobs.ts';
+import { type Change, editService, type JobPlan } from './model/changes.ts';
+import { readCluster } from './model/observed/cluster.ts';
 import { isTerminal, podsIn } from './podFacts.ts';
 import { Stage } from './stage.ts';
-import { type Change, editService, type JobPlan } from './untidy/changes.ts';
-import { readCluster } from './untidy/cluster.ts';
 
 /** Tests holds that compete for the room of one agent, or for the quota of one role. */
 

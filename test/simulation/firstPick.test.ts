@@ -5,7 +5,7 @@ import type { ConfigChanges } from '../support/testOperator.ts';
 import { job, quota, role, Trial } from '../support/trial.ts';
 import { StoryFramework } from './everything/framework.ts';
 import { NAMESPACE } from './jobs.ts';
-import { type Change, cordon, type JobPlan } from './untidy/changes.ts';
+import { type Change, cordon, type JobPlan } from './model/changes.ts';
 
 let trial: Trial;
 afterEach(() => void trial.close([]));

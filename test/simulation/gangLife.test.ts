@@ -7,10 +7,10 @@ import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { role } from '../support/trial.ts';
 import { setNodeReady } from './fleet.ts';
 import { podTemplateOf } from './jobs.ts';
+import type { JobPlan } from './model/changes.ts';
 import { QueueWorld, taskOf } from './queueWorld.ts';
 import { imageOf, KEY, Shop } from './shop.ts';
 import { Stage } from './stage.ts';
-import type { JobPlan } from './untidy/changes.ts';
 
 function foreignPod(shop: Shop, nodeName: string, cpu: string) {
   const { spec } = podTemplateOf('good:other', { resources: { requests: { cpu } } }, { nodeName });

@@ -1,7 +1,7 @@
 import type { Clock } from '../../common/ports/clock.ts';
 import type { KubeApi, KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { LEASES, PODS } from '../../common/schema/kubeKinds.ts';
-import type { Finding } from './untidy/finding.ts';
+import type { Finding } from './model/finding.ts';
 
 interface LeaseSpec {
   readonly holderIdentity?: string;

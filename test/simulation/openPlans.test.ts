@@ -2,8 +2,8 @@ import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { OpenPlans } from '../../operator/src/scheduler/passes/openPlans.ts';
 import { Deployment } from './guests/controllers.ts';
 import { GuestWorld } from './guests/guestWorld.ts';
+import { editService } from './model/changes.ts';
 import { ALLOWS_EXTRA, heldRoom, recordsOf, startWithMoves } from './training/moveFixtures.ts';
-import { editService } from './untidy/changes.ts';
 
 /** What holds while a plan is decided but not yet stored, and if its write fails. */
 

@@ -3,8 +3,8 @@ import { QUOTAS, RESERVATIONS, ROLES } from '../../common/schema/mezzoKinds.ts';
 import { ExampleWorld } from './exampleWorld.ts';
 import { setNodeReady } from './fleet.ts';
 import { GuestWorld } from './guests/guestWorld.ts';
+import { readCluster } from './model/observed/cluster.ts';
 import { Shop } from './shop.ts';
-import { readCluster } from './untidy/cluster.ts';
 
 const ABOVE = 'which is above its limit';
 

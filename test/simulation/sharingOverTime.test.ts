@@ -4,8 +4,8 @@ import { EVENTS, PODS } from '../../common/schema/kubeKinds.ts';
 import { ADHOC_JOBS, type JobObject, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { job, nodes, PRODUCTION, quota, reclaiming, role, Trial } from '../support/trial.ts';
 import { onNode } from './jobs.ts';
-import { type Change, editService, type JobPlan, TOPOLOGY } from './untidy/changes.ts';
-import { readCluster } from './untidy/cluster.ts';
+import { type Change, editService, type JobPlan, TOPOLOGY } from './model/changes.ts';
+import { readCluster } from './model/observed/cluster.ts';
 
 const AT_ONCE = { sharing: { reclaim: 'FairShare', afterMs: 0, minRunMs: 0 } } as const;
 const ROLES = [role('a'), role('b')];

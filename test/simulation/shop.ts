@@ -12,10 +12,10 @@ import type { PodStep } from '../support/kubelets/kubelets.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
 import { waitFor } from '../support/waitFor.ts';
 import { ExampleWorld } from './exampleWorld.ts';
+import { startDisruptionController } from './model/disruptionController.ts';
 import { runnerLog, runnerSteps, runnerStopMs } from './pretendRunner.ts';
 import { startRealOperator } from './realOperator.ts';
 import { watchSafety } from './safety/safety.ts';
-import { startDisruptionController } from './untidy/disruptionController.ts';
 
 /** The simulated behaviour of a task, keyed by its image name. */
 const FATES: Readonly<Record<string, readonly PodStep[]>> = {

@@ -20,13 +20,13 @@ import { History, type HistoryOptions } from './history.ts';
 import { NAMESPACE } from './jobs.ts';
 import { SeededKubelets } from './kubelet.ts';
 import { watchLease } from './leaseWatch.ts';
+import { applyChange, type Change } from './model/changes.ts';
+import { startDisruptionController } from './model/disruptionController.ts';
+import type { Finding } from './model/finding.ts';
+import { describeChange, describeCommit } from './model/narrate.ts';
 import { Replica, type ReplicaOptions } from './replica.ts';
 import type { RunResult } from './runResult.ts';
 import { type Safety, watchSafety } from './safety/safety.ts';
-import { applyChange, type Change } from './untidy/changes.ts';
-import { startDisruptionController } from './untidy/disruptionController.ts';
-import type { Finding } from './untidy/finding.ts';
-import { describeChange, describeCommit } from './untidy/narrate.ts';
 
 export interface StoryOptions extends HistoryOptions {
   readonly seed: string;

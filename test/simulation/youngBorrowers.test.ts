@@ -4,9 +4,9 @@ import { FRAMEWORKS, type FrameworkObject, SERVICE_JOBS } from '../../common/sch
 import { PretendFramework } from '../support/pretendFramework.ts';
 import { job, nodes, quota, role, Trial } from '../support/trial.ts';
 import { plainWorld } from './exampleWorld.ts';
+import { type JobPlan, TOPOLOGY } from './model/changes.ts';
+import { readCluster } from './model/observed/cluster.ts';
 import { configFor } from './swarm/stageFor.ts';
-import { type JobPlan, TOPOLOGY } from './untidy/changes.ts';
-import { readCluster } from './untidy/cluster.ts';
 
 const [AFTER, MIN_RUN] = [10, 60];
 /** The time in which a victim stops, and the pending Pod starts. */

@@ -3,11 +3,11 @@ import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { NAMESPACE } from '../simulation/jobs.ts';
-import type { Policy } from '../simulation/sharing/scene.ts';
+import type { Change, JobPlan, NodePlan } from '../simulation/model/changes.ts';
+import { readCluster } from '../simulation/model/observed/cluster.ts';
+import type { Policy } from '../simulation/model/observed/scene.ts';
 import { Stage } from '../simulation/stage.ts';
 import { configFor } from '../simulation/swarm/stageFor.ts';
-import type { Change, JobPlan, NodePlan } from '../simulation/untidy/changes.ts';
-import { readCluster } from '../simulation/untidy/cluster.ts';
 import type { ConfigChanges } from './testOperator.ts';
 
 /** Turns reclaim on at the top level, with the default times. */

@@ -8,10 +8,10 @@ import { ALICE } from '../../support/frameworkHarness.ts';
 import { type Offer, PretendFramework } from '../../support/pretendFramework.ts';
 import { JOB_ANNOTATION } from '../frameworkJobs.ts';
 import { jobNameOf } from '../guests/guestJobs.ts';
+import { buildJobSpec, buildPodTemplate, type JobPlan } from '../model/changes.ts';
 import { isTerminal, podsIn } from '../podFacts.ts';
 import { type Amounts, readAmounts } from '../safety/facts/amounts.ts';
 import type { Verdict } from '../swarm/judges/judge.ts';
-import { buildJobSpec, buildPodTemplate, type JobPlan } from '../untidy/changes.ts';
 
 type Plan = Partial<JobPlan> & Pick<JobPlan, 'role' | 'cpus'>;
 

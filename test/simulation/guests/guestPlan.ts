@@ -1,6 +1,6 @@
 import type { PodTemplateSpec } from '../../../common/schema/kubeObjects.ts';
-import { buildPodTemplate, type PodPlan } from '../untidy/changes.ts';
-import type { Labels } from '../untidy/cluster.ts';
+import { buildPodTemplate, type PodPlan } from '../model/changes.ts';
+import type { Labels } from '../model/observed/cluster.ts';
 
 /** A guest as its author describes it. By default it requests one CPU and runs until it is stopped. */
 export interface GuestPlan extends Partial<Omit<PodPlan, 'name'>> {

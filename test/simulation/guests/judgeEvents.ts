@@ -7,6 +7,7 @@ import {
   ROLES,
   type RoleObject,
 } from '../../../common/schema/mezzoKinds.ts';
+import type { Finding } from '../model/finding.ts';
 import { podKey } from '../podFacts.ts';
 import type { Books } from '../safety/check.ts';
 import {
@@ -27,7 +28,6 @@ import { isReady } from '../safety/facts/facts.ts';
 import { borrowedBy, type PodRecord } from '../safety/facts/podRecord.ts';
 import { poolsNamedBy, type Quota, quotaIn } from '../safety/facts/quotaRules.ts';
 import { poolsWithin, totalOf } from '../safety/facts/reservations.ts';
-import type { Finding } from '../untidy/finding.ts';
 import type { StoredEvent } from './guestFacts.ts';
 import { mayHaveBeenCounted } from './isOnlyCounted.ts';
 

@@ -3,7 +3,7 @@ import { DEPLOYMENTS, NODES, PODS, REPLICA_SETS } from '../../../common/schema/k
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { evictPod } from '../../support/fakeApi/podSubresources.ts';
 import { keyOf } from '../jobs.ts';
-import { cordon } from '../untidy/changes.ts';
+import { cordon } from '../model/changes.ts';
 import { BatchJob, Deployment, StatefulSet } from './controllers.ts';
 import { onHost } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';

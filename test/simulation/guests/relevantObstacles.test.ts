@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { buildPodTemplate, TOPOLOGY } from '../untidy/changes.ts';
+import { buildPodTemplate, TOPOLOGY } from '../model/changes.ts';
 import { GuestWorld } from './guestWorld.ts';
 
 const { spec: podSpec } = buildPodTemplate({ name: 'shop', cpus: 1 });

@@ -1,8 +1,8 @@
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { NAMESPACE } from '../jobs.ts';
+import { type Change, type JobPlan, resized } from '../model/changes.ts';
+import type { Finding } from '../model/finding.ts';
 import type { Books } from '../safety/check.ts';
-import { type Change, type JobPlan, resized } from '../untidy/changes.ts';
-import type { Finding } from '../untidy/finding.ts';
 import { borrowPolicy } from './borrowPolicy.ts';
 import { BatchJob, CustomOwner, Deployment, hostGuests, SparkApplication } from './controllers.ts';
 import { GATE } from './guestFacts.ts';

@@ -2,9 +2,9 @@ import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { isActive, isGated, isRunning } from '../guests/guestFacts.ts';
 import { GuestWorld } from '../guests/guestWorld.ts';
+import { TOPOLOGY } from '../model/changes.ts';
 import { isTerminal, podKey, requestsOf, roleOf } from '../podFacts.ts';
 import { livePods } from '../training/moveFixtures.ts';
-import { TOPOLOGY } from '../untidy/changes.ts';
 
 export const WEB = 'eng/web';
 export const SIBLING = 'eng/api';

@@ -1,7 +1,7 @@
 import type { GuestWorld } from '../guests/guestWorld.ts';
 import { onNode } from '../jobs.ts';
+import type { JobPlan } from '../model/changes.ts';
 import { ALLOWS_EXTRA } from '../training/moveFixtures.ts';
-import type { JobPlan } from '../untidy/changes.ts';
 import { PRODUCTION, setCpus, untilCpus, untilStopping, WEB } from './limitFixtures.ts';
 
 export interface PromiseOptions {

@@ -6,8 +6,8 @@ import { onHost } from '../guests/guestPlan.ts';
 import type { GuestWorld } from '../guests/guestWorld.ts';
 import { resize } from '../guests/resize.ts';
 import { onNode } from '../jobs.ts';
+import { TOPOLOGY } from '../model/changes.ts';
 import { objectName } from '../storyAuthor.ts';
-import { TOPOLOGY } from '../untidy/changes.ts';
 import { PRODUCTION, runningCpus, setCpus, untilLeader } from './limitFixtures.ts';
 
 export interface Rival {

@@ -1,5 +1,5 @@
 import { ANNOTATION } from '../../../common/model/labels.ts';
-import type { Finding } from '../untidy/finding.ts';
+import type { Finding } from '../model/finding.ts';
 import { surgeOf } from './judgeService.ts';
 import { askedOf, type Notes } from './owner.ts';
 import { type Instance, isGood, names, type Scene } from './scene.ts';

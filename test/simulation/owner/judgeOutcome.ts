@@ -1,4 +1,4 @@
-import type { Finding } from '../untidy/finding.ts';
+import type { Finding } from '../model/finding.ts';
 import { askedOf, type Notes } from './owner.ts';
 import { type Instance, isGood, names, readyOf, type Scene } from './scene.ts';
 

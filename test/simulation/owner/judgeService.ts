@@ -1,6 +1,6 @@
 import { ANNOTATION } from '../../../common/model/labels.ts';
-import { matches } from '../untidy/cluster.ts';
-import type { Finding } from '../untidy/finding.ts';
+import type { Finding } from '../model/finding.ts';
+import { matches } from '../model/observed/cluster.ts';
 import { askedOf, type Notes } from './owner.ts';
 import { type Instance, isGood, names, readyOf, type Scene } from './scene.ts';
 import type { Settings } from './story.ts';

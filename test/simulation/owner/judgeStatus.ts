@@ -1,6 +1,6 @@
 import { decodeIndexRanges } from '../../../common/model/indexRanges.ts';
 import { LABEL } from '../../../common/model/labels.ts';
-import type { Finding } from '../untidy/finding.ts';
+import type { Finding } from '../model/finding.ts';
 import { restartDueMs } from './judgeOutcome.ts';
 import { askedOf, type Notes } from './owner.ts';
 import { type Instance, isGood, names, readyOf, type Scene } from './scene.ts';

@@ -1,5 +1,5 @@
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { Finding } from '../untidy/finding.ts';
+import type { Finding } from '../model/finding.ts';
 import { CLEAN_UP } from './drawStory.ts';
 import { isLive, type Round, type Run, type RunBook } from './runBook.ts';
 

@@ -14,10 +14,10 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import { type Commit, tolerant } from '../../support/fakeApiServer.ts';
 import { NAMESPACE } from '../jobs.ts';
+import type { Finding } from '../model/finding.ts';
 import type { RunResult } from '../runResult.ts';
 import { NOTIFICATION_URL, Stage, type StoryOptions } from '../stage.ts';
 import { StoryAuthor } from '../storyAuthor.ts';
-import type { Finding } from '../untidy/finding.ts';
 import { CLEAN_UP, drawStory, INNER_STEPS, type Move, ROOT, type Story } from './drawStory.ts';
 import { finding, judgeRest, judgeStart } from './judge.ts';
 import { isLive, type Run, RunBook } from './runBook.ts';

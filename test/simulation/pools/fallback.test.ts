@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { isoTime, parseTime } from '../../../common/model/timestamps.ts';
 import { Deployment } from '../guests/controllers.ts';
 import { onHost } from '../guests/guestPlan.ts';
-import type { JobPlan } from '../untidy/changes.ts';
+import type { JobPlan } from '../model/changes.ts';
 import { KindsWorld } from './kindsWorld.ts';
 
 const start = (nodes: readonly number[] = []) =>

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { BatchJob, Deployment, SparkApplication } from '../guests/controllers.ts';
 import { guestTemplate } from '../guests/guestPlan.ts';
-import type { PodPlan } from '../untidy/changes.ts';
+import type { PodPlan } from '../model/changes.ts';
 import { ModelWorld } from './modelWorld.ts';
 
 const on = (model: string) => ({ nodeSelector: { model } });

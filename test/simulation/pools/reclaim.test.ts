@@ -6,9 +6,9 @@ import { FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
 import { PretendFramework } from '../../support/pretendFramework.ts';
 import { Deployment } from '../guests/controllers.ts';
 import { offersOnly } from '../jobs.ts';
+import type { JobPlan } from '../model/changes.ts';
 import { placeOf, roleOf } from '../podFacts.ts';
 import { previewOf } from '../preview/previewOf.ts';
-import type { JobPlan } from '../untidy/changes.ts';
 import { KindsWorld } from './kindsWorld.ts';
 
 function stateSize({ api }: KindsWorld): void {

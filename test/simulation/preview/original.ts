@@ -20,8 +20,8 @@ import { BatchJob, Deployment, hostGuests, StatefulSet } from '../guests/control
 import { isActive } from '../guests/guestFacts.ts';
 import { guestTemplate } from '../guests/guestPlan.ts';
 import { SeededKubelets } from '../kubelet.ts';
-import { applyChange, buildJobSpec, type JobPlan } from '../untidy/changes.ts';
-import { startDisruptionController } from '../untidy/disruptionController.ts';
+import { applyChange, buildJobSpec, type JobPlan } from '../model/changes.ts';
+import { startDisruptionController } from '../model/disruptionController.ts';
 import { previewOf } from './previewOf.ts';
 
 export const mezzo = (kind: string, name: string, spec: object): KubeObject =>

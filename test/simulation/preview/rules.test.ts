@@ -4,7 +4,7 @@ import type { ChangePreview } from '../../../common/schema/changePreview.ts';
 import { DISRUPTION_BUDGETS, NODES, PODS, REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
 import { FRAMEWORKS, ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { previewChange } from '../../../sandbox/preview/previewChange.ts';
-import type { JobPlan } from '../untidy/changes.ts';
+import type { JobPlan } from '../model/changes.ts';
 import { managedBy, mezzo, namespaceOf, startOriginal } from './original.ts';
 import { listIn } from './previewOf.ts';
 

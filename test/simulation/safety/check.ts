@@ -1,4 +1,4 @@
-import type { Finding } from '../untidy/finding.ts';
+import type { Finding } from '../model/finding.ts';
 import type { Facts, PodChange } from './facts/facts.ts';
 import { isOperator } from './facts/podRecord.ts';
 import type { Quotas } from './facts/quotas.ts';

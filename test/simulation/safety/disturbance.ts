@@ -1,6 +1,6 @@
 import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
-import { matches } from '../untidy/cluster.ts';
-import type { BudgetObject } from '../untidy/disruptionController.ts';
+import type { BudgetObject } from '../model/disruptionController.ts';
+import { matches } from '../model/observed/cluster.ts';
 import type { Books } from './check.ts';
 import { isWithin } from './facts/amounts.ts';
 import { outranks, type Rank, ranksOf } from './facts/demand.ts';

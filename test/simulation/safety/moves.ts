@@ -1,7 +1,7 @@
 import type { JobObject, ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { isIrreplaceable } from '../guests/guestFacts.ts';
+import { essentialCount } from '../model/observed/cluster.ts';
 import { podKey } from '../podFacts.ts';
-import { essentialCount } from '../untidy/cluster.ts';
 import { type Books, type Check, isStop } from './check.ts';
 import { findDisturbance } from './disturbance.ts';
 import {

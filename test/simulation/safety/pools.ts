@@ -1,7 +1,7 @@
 import { hasOtherScheduler, isGated } from '../guests/guestFacts.ts';
+import { nodeFaults } from '../model/fit/reference.ts';
+import { type Job, matches, poolOf, readAgent, readJob } from '../model/observed/cluster.ts';
 import { podKey } from '../podFacts.ts';
-import { type Job, matches, poolOf, readAgent, readJob } from '../untidy/cluster.ts';
-import { nodeFaults } from '../untidy/reference.ts';
 import { type Books, type Check, isLaunch } from './check.ts';
 import { copiesIn, isWithin, namesIn } from './facts/amounts.ts';
 import { type Facts, REACTION_MS } from './facts/facts.ts';

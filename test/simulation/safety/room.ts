@@ -1,4 +1,5 @@
 import { RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import { fits, nodeFaults, withTask } from '../model/fit/reference.ts';
 import {
   type Agent,
   type Cluster,
@@ -9,8 +10,7 @@ import {
   readPod,
   readPools,
   readReservation,
-} from '../untidy/cluster.ts';
-import { fits, nodeFaults, withTask } from '../untidy/reference.ts';
+} from '../model/observed/cluster.ts';
 import type { Books } from './check.ts';
 import {
   type Amounts,
@@ -30,7 +30,7 @@ import { guaranteedBelow, type Quota, quotasIn } from './facts/quotaRules.ts';
 import { totalOf } from './facts/reservations.ts';
 
 // Whether waiting work has room. `countPlaced` answers for one state, and `surelyFits` for every
-// state that the operator can have seen. Both take the placement rules from `untidy/reference.ts`.
+// state that the operator can have seen. Both take the placement rules from `model/fit/reference.ts`.
 
 /** A state of the cluster in which the operator can have chosen a victim. */
 export interface Moment extends Books {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
+import type { JobPlan } from '../model/changes.ts';
 import { runOne } from '../runOne.ts';
 import type { PartPlan } from '../training/story/gangPlan.ts';
-import type { JobPlan } from '../untidy/changes.ts';
 import type { Action, Story } from './story.ts';
 
 const MODEL = 'example.com/model';

@@ -20,10 +20,10 @@ import { type GuestPlan, guestTemplate } from '../guests/guestPlan.ts';
 import type { PodOwner } from '../guests/podOwner.ts';
 import { resize } from '../guests/resize.ts';
 import { NAMESPACE, TOLERANT_UPDATE, task } from '../jobs.ts';
+import { editService, type JobPlan } from '../model/changes.ts';
 import { isMezzo } from '../podFacts.ts';
 import type { Replica } from '../replica.ts';
 import type { Stage } from '../stage.ts';
-import { editService, type JobPlan } from '../untidy/changes.ts';
 
 /** kube-controller-manager marks a silent node as unreachable after this time. */
 const MONITOR_GRACE_MS = 40_000;

@@ -7,10 +7,10 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit } from '../../support/fakeApiServer.ts';
 import { isEvicted, isGated, isGuestAdmission } from '../guests/guestFacts.ts';
+import { burstOf } from '../model/fit/bursts.ts';
+import { hasFinished } from '../model/observed/scene.ts';
 import { cronTargetOf } from '../oracles.ts';
 import { isMezzo, isTerminal } from '../podFacts.ts';
-import { burstOf } from '../sharing/bursts.ts';
-import { hasFinished } from '../sharing/scene.ts';
 
 // These predicates aim events, such as the kills of the leader. They judge nothing, so they may read the operator's records.
 

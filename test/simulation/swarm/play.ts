@@ -1,14 +1,14 @@
+import { compact, describeCluster } from '../model/narrate.ts';
+import { judgeUsageHistory } from '../model/shares/usageHistory.ts';
 import { playPipeline } from '../pipelines/runStory.ts';
+import { playFreshLeader, playPlenty } from '../progress/endings.ts';
 import type { RunResult } from '../runResult.ts';
+import { playNight } from '../safety/reports/night.ts';
 import type { StoryOptions } from '../stage.ts';
-import { compact, describeCluster } from '../untidy/narrate.ts';
-import { playNight } from '../untidy/night.ts';
 import { watchFeatures } from './coverage.ts';
 import { act } from './events.ts';
-import { playFreshLeader, playPlenty } from './judges/endings.ts';
 import { JUDGES } from './judges/judges.ts';
 import { REFERENCE_JUDGES } from './judges/references.ts';
-import { judgeUsageHistory } from './judges/usageHistory.ts';
 import { Run } from './run.ts';
 import type { Action, Period, Story } from './story.ts';
 

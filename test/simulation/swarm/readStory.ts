@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { type Change, KINDS } from '../untidy/changes.ts';
+import { type Change, KINDS } from '../model/changes.ts';
 import { EVENTS } from './events.ts';
 import { MOMENTS } from './moments.ts';
 import { PERIODS } from './play.ts';

@@ -1,7 +1,7 @@
 import { DaemonSet, Deployment } from '../guests/controllers.ts';
 import { guestTemplate } from '../guests/guestPlan.ts';
-import { type LivePod, sum } from '../untidy/cluster.ts';
-import { refusingBudgets } from '../untidy/reference.ts';
+import { refusingBudgets } from '../model/fit/reference.ts';
+import { type LivePod, sum } from '../model/observed/cluster.ts';
 import { pronounce, type Verdict } from './judges/judge.ts';
 import type { Run } from './run.ts';
 import type { OwnPod } from './story.ts';

@@ -1,8 +1,8 @@
 import { dump, load } from 'js-yaml';
-import type { Policy } from '../sharing/scene.ts';
+import type { Change, JobPlan } from '../model/changes.ts';
+import type { Policy } from '../model/observed/scene.ts';
+import type { Night } from '../safety/reports/night.ts';
 import type { GangPlan } from '../training/story/gangPlan.ts';
-import type { Change, JobPlan } from '../untidy/changes.ts';
-import type { Night } from '../untidy/night.ts';
 import type { FaultEvent } from './faultEvents.ts';
 import type { Moment } from './moments.ts';
 import type { Actuators } from './nodeAgents.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
+import { workloads } from '../model/observed/restScene.ts';
 import { act } from './events.ts';
-import { workloads } from './judges/restScene.ts';
 import { Run } from './run.ts';
 
 /** The seed decides whether the watch delivers the record before the write fails. */

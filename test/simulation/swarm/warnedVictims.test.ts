@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
+import { objectOf } from '../model/observed/restScene.ts';
+import { recordsOf } from '../safety/evictions/judgeStops.ts';
 import { act } from './events.ts';
-import { recordsOf } from './judges/judgeStops.ts';
-import { objectOf } from './judges/restScene.ts';
 import { Run } from './run.ts';
 import type { Event } from './story.ts';
 

@@ -7,7 +7,7 @@ import { BatchJob } from '../guests/controllers.ts';
 import { GATE } from '../guests/guestFacts.ts';
 import { guestTemplate } from '../guests/guestPlan.ts';
 import { NAMESPACE } from '../jobs.ts';
-import type { Change, JobPlan } from '../untidy/changes.ts';
+import type { Change, JobPlan } from '../model/changes.ts';
 
 // Who waits for a burst, and for how long. Role a was ahead, b has the burst, and c and d are new.
 

@@ -7,8 +7,8 @@ import {
   wideGang,
 } from '../../../bench/fairness/burstRows.ts';
 import { job, nodes, quota, reclaiming, role, Trial } from '../../support/trial.ts';
+import type { Change } from '../model/changes.ts';
 import { configFor } from '../swarm/stageFor.ts';
-import type { Change } from '../untidy/changes.ts';
 
 const HOUR = 3600;
 const FOUR_NODES = nodes(4, { cpus: 64, gpus: 8, labels: { model: 'h100' } });

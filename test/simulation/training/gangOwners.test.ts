@@ -9,7 +9,7 @@ import { BatchJob, Deployment, StatefulSet } from '../guests/controllers.ts';
 import { onHost } from '../guests/guestPlan.ts';
 import { GuestWorld } from '../guests/guestWorld.ts';
 import type { PodOwner } from '../guests/podOwner.ts';
-import { cordon } from '../untidy/changes.ts';
+import { cordon } from '../model/changes.ts';
 import {
   inKueueGroup,
   installOwnerCrds,

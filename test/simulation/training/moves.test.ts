@@ -4,7 +4,7 @@ import { POOLS, SERVICE_JOBS, type ServiceJobObject } from '../../../common/sche
 import { onHost } from '../guests/guestPlan.ts';
 import type { GuestWorld } from '../guests/guestWorld.ts';
 import { NAMESPACE } from '../jobs.ts';
-import { type Change, cordon, editService, type JobPlan } from '../untidy/changes.ts';
+import { type Change, cordon, editService, type JobPlan } from '../model/changes.ts';
 import {
   ALLOWS_EXTRA,
   breakNewPods,

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { gpuNodes, nodesOf, PACKING_ROWS } from '../../../bench/fairness/packingRows.ts';
 import { job, nodes, role, Trial } from '../../support/trial.ts';
 import { onHost } from '../guests/guestPlan.ts';
-import { cordon, type JobPlan } from '../untidy/changes.ts';
+import { cordon, type JobPlan } from '../model/changes.ts';
 
 test.each([...PACKING_ROWS])('$situation', async ({ config, hasGuests, measure }) => {
   const trial = new Trial(config, hasGuests);

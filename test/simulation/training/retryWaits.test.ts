@@ -12,7 +12,7 @@ import type { BatchJob } from '../guests/controllers.ts';
 import { eventsAbout, isGated } from '../guests/guestFacts.ts';
 import { type GuestPlan, guestTemplate, onHost } from '../guests/guestPlan.ts';
 import { NAMESPACE } from '../jobs.ts';
-import type { Change, JobPlan } from '../untidy/changes.ts';
+import type { Change, JobPlan } from '../model/changes.ts';
 
 let trial: Trial;
 afterEach(() => void trial.close([]));

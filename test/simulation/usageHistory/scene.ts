@@ -1,10 +1,10 @@
 import { EVENTS } from '../../../common/schema/kubeKinds.ts';
 import { ROLES, type RoleObject } from '../../../common/schema/mezzoKinds.ts';
-import type { Policy } from '../sharing/scene.ts';
+import type { Change } from '../model/changes.ts';
+import { readCluster } from '../model/observed/cluster.ts';
+import type { Policy } from '../model/observed/scene.ts';
 import { Stage } from '../stage.ts';
 import { configFor } from '../swarm/stageFor.ts';
-import type { Change } from '../untidy/changes.ts';
-import { readCluster } from '../untidy/cluster.ts';
 
 export const PLAIN: Policy = { reclaim: 'FairShare', afterSeconds: 4, minRunSeconds: 0 };
 export const FAIR = { ...PLAIN, halfLifeSeconds: 120 };

@@ -2,8 +2,8 @@ import type { ControllerSet } from '../../../operator/src/manager/controllerSet.
 import { PretendFramework } from '../../support/pretendFramework.ts';
 import { waitFor } from '../../support/waitFor.ts';
 import { offersOnly, onNode } from '../jobs.ts';
+import type { Change, JobPlan } from '../model/changes.ts';
 import type { Stage } from '../stage.ts';
-import type { Change, JobPlan } from '../untidy/changes.ts';
 import { job, role, START_MS } from './plans.ts';
 
 /** The name of the bystander's node and role. */

@@ -1,7 +1,7 @@
 import type { SpreadConstraint } from '../../../common/model/podRules.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
+import { type Change, type PodPlan, TOPOLOGY, taintsFor } from '../model/changes.ts';
 import { StoryAuthor } from '../storyAuthor.ts';
-import { type Change, type PodPlan, TOPOLOGY, taintsFor } from '../untidy/changes.ts';
 import { job, role } from './plans.ts';
 
 const ZONES = ['a', 'b', 'c'];

@@ -1,7 +1,7 @@
 import { createSeededRng } from '../../../common/model/seededRng.ts';
+import { type Change, cordon, type JobPlan, TOPOLOGY } from '../model/changes.ts';
 import type { RunResult } from '../runResult.ts';
 import { Stage, type StoryOptions } from '../stage.ts';
-import { type Change, cordon, type JobPlan, TOPOLOGY } from '../untidy/changes.ts';
 import { BYSTANDERS, type Bystander } from './bystanders.ts';
 import { failure, isWaiting, job, role, START_MS } from './plans.ts';
 

@@ -1,7 +1,7 @@
+import type { Change, JobPlan } from '../model/changes.ts';
+import type { Finding } from '../model/finding.ts';
+import { readCluster, waitingCount } from '../model/observed/cluster.ts';
 import type { Stage } from '../stage.ts';
-import type { Change, JobPlan } from '../untidy/changes.ts';
-import { readCluster, waitingCount } from '../untidy/cluster.ts';
-import type { Finding } from '../untidy/finding.ts';
 
 /** A task must start within this time after its event. All safety timers take longer. */
 export const START_MS = 10_000;

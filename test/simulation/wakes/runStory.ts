@@ -1,11 +1,11 @@
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { PretendFramework } from '../../support/pretendFramework.ts';
+import { type Change, TOPOLOGY } from '../model/changes.ts';
+import { readCluster } from '../model/observed/cluster.ts';
 import type { RunResult } from '../runResult.ts';
 import { Stage, type StoryOptions } from '../stage.ts';
 import { REST } from '../swarm/draw/author.ts';
 import { play } from '../swarm/play.ts';
-import { type Change, TOPOLOGY } from '../untidy/changes.ts';
-import { readCluster } from '../untidy/cluster.ts';
 import { BYSTANDERS, type Bystander } from './bystanders.ts';
 import { drawTopology } from './drawTopology.ts';
 import { runWake, WAKES } from './obstacles.ts';

@@ -5,12 +5,12 @@ import type { HandNode, HandPod } from '../../support/placement/handCluster.ts';
 import { mayRun } from '../../support/placement/slowPlacement.ts';
 import { isGated } from '../guests/guestFacts.ts';
 import { isLaunch } from '../guests/guestJobs.ts';
+import { buildPodTemplate, type JobPlan } from '../model/changes.ts';
+import type { Finding } from '../model/finding.ts';
+import { readCluster, sum, waitingCount } from '../model/observed/cluster.ts';
 import { isTerminal, placeOf, podsIn } from '../podFacts.ts';
 import type { RunResult } from '../runResult.ts';
 import { Stage, type StoryOptions } from '../stage.ts';
-import { buildPodTemplate, type JobPlan } from '../untidy/changes.ts';
-import { readCluster, sum, waitingCount } from '../untidy/cluster.ts';
-import type { Finding } from '../untidy/finding.ts';
 import type { Steps } from './drawTopology.ts';
 import { failure, START_MS } from './plans.ts';
 

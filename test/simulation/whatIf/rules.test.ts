@@ -4,7 +4,7 @@ import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { ImaginedManifest } from '../../../operator/src/whatIf/types.ts';
 import { guestTemplate } from '../guests/guestPlan.ts';
 import { GuestWorld } from '../guests/guestWorld.ts';
-import { buildJobSpec } from '../untidy/changes.ts';
+import { buildJobSpec } from '../model/changes.ts';
 
 // Two nodes have 4 CPUs each, and every task asks for one.
 

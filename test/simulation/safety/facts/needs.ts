@@ -8,7 +8,7 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import { habitsOf } from '../../frameworkJobs.ts';
 import { isFragileStep } from '../../guests/guestFacts.ts';
-import { type Job, readJob } from '../../untidy/cluster.ts';
+import { type Job, readJob } from '../../model/observed/cluster.ts';
 import { readRequests } from './amounts.ts';
 import {
   countFinished,
@@ -24,7 +24,7 @@ import { topologyKeyOf } from './gang.ts';
 import { listedPools } from './nodePools.ts';
 import { isActive, type PodRecord } from './podRecord.ts';
 
-/** Waiting work in the terms of `untidy/reference.ts`. */
+/** Waiting work in the terms of `model/fit/reference.ts`. */
 export interface Need extends Waiter {
   /** Each revision or part that may have waited. */
   readonly shapes: readonly Job[];

@@ -2,7 +2,7 @@ import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type Amounts, namesIn, RESOURCES, type Resource, readAmounts, sum } from './amounts.ts';
 
 // The rules by which a Quota is accepted or refused. The safety checks apply them to the worst
-// figures that a lagging operator can have seen, and `untidy/quotas.ts` to the exact ones.
+// figures that a lagging operator can have seen, and `model/observed/quotaLedger.ts` to the exact ones.
 // Source: docs/concepts/roles-and-quotas.md, "When a quota is refused".
 
 export interface Quota {

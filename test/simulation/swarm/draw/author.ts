@@ -1,7 +1,7 @@
 import type { Rng } from '../../../../common/ports/rng.ts';
+import type { Change, JobPlan, NodePlan } from '../../model/changes.ts';
+import { sum } from '../../model/observed/cluster.ts';
 import type { GangPlan } from '../../training/story/gangPlan.ts';
-import type { Change, JobPlan, NodePlan } from '../../untidy/changes.ts';
-import { sum } from '../../untidy/cluster.ts';
 import type { Moment } from '../moments.ts';
 import type { Action, Event } from '../story.ts';
 import type { Feature, Preset } from './features.ts';

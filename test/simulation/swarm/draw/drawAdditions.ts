@@ -1,7 +1,7 @@
+import type { Change, JobPlan } from '../../model/changes.ts';
 import { objectName } from '../../storyAuthor.ts';
 import { appOf } from '../../training/story/gangController.ts';
 import { RACK } from '../../training/story/gangPlan.ts';
-import type { Change, JobPlan } from '../../untidy/changes.ts';
 import type { Action, Story } from '../story.ts';
 import { type Author, REST, wait } from './author.ts';
 import type { Feature } from './features.ts';

@@ -1,4 +1,4 @@
-import { type Change, cordon, editService, type JobPlan } from '../../untidy/changes.ts';
+import { type Change, cordon, editService, type JobPlan } from '../../model/changes.ts';
 import type { Action } from '../story.ts';
 import { Author, REST } from './author.ts';
 

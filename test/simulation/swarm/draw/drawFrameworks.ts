@@ -3,7 +3,7 @@
 // `spec.taskSize`, it evicts only for its guarantee, once it has launched a task.
 
 import type { FrameworkHabits } from '../../frameworkJobs.ts';
-import type { JobPlan } from '../../untidy/changes.ts';
+import type { JobPlan } from '../../model/changes.ts';
 import type { Action } from '../story.ts';
 import type { Author } from './author.ts';
 

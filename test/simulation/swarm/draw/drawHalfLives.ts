@@ -1,4 +1,4 @@
-import type { Policy } from '../../sharing/scene.ts';
+import type { Policy } from '../../model/observed/scene.ts';
 import type { Action, Story } from '../story.ts';
 import { type Author, wait } from './author.ts';
 

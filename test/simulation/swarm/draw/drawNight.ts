@@ -1,5 +1,5 @@
-import { FORMATS, type Night, type NightJob } from '../../untidy/night.ts';
-import { WRONG_TOKEN } from '../../untidy/webhookServer.ts';
+import { WRONG_TOKEN } from '../../model/webhookServer.ts';
+import { FORMATS, type Night, type NightJob } from '../../safety/reports/night.ts';
 import { Author } from './author.ts';
 
 const EVERY_MINUTE = { schedule: '* * * * *' };

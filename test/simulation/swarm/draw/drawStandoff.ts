@@ -1,4 +1,4 @@
-import type { JobPlan } from '../../untidy/changes.ts';
+import type { JobPlan } from '../../model/changes.ts';
 import type { Action, Story } from '../story.ts';
 import { type Author, REST, wait } from './author.ts';
 import { LONG_WAIT_SECONDS } from './drawAdditions.ts';

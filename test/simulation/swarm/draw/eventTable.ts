@@ -1,6 +1,6 @@
 import type { NodeDefect } from '../../kubelet.ts';
+import { cordon, editService, type JobPlan, taintsFor } from '../../model/changes.ts';
 import { appOf } from '../../training/story/gangController.ts';
-import { cordon, editService, type JobPlan, taintsFor } from '../../untidy/changes.ts';
 import type { Moment } from '../moments.ts';
 import type { Action, Event } from '../story.ts';
 import { Author, REST, type Row, wait } from './author.ts';

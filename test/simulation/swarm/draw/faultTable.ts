@@ -1,5 +1,5 @@
 import { task } from '../../jobs.ts';
-import type { JobPlan } from '../../untidy/changes.ts';
+import type { JobPlan } from '../../model/changes.ts';
 import type { FaultEvent } from '../faultEvents.ts';
 import type { Action, Event, Story } from '../story.ts';
 import { type Author, type Row, wait } from './author.ts';

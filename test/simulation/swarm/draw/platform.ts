@@ -1,7 +1,7 @@
-import { DEFAULT_POLICY, type Policy } from '../../sharing/scene.ts';
+import { type Change, type NodePlan, TOPOLOGY } from '../../model/changes.ts';
+import { DEFAULT_POLICY, type Policy } from '../../model/observed/scene.ts';
 import { objectName } from '../../storyAuthor.ts';
 import { RACK } from '../../training/story/gangPlan.ts';
-import { type Change, type NodePlan, TOPOLOGY } from '../../untidy/changes.ts';
 import { Author } from './author.ts';
 
 // Draws what the platform team creates: nodes, Pools, Roles, Quotas and Reservations.

@@ -1,13 +1,13 @@
 import { DO_NOT_DISRUPT } from '../../guests/guestFacts.ts';
 import { TOLERANT_UPDATE } from '../../jobs.ts';
-import { type GangPlan, OWNER_KINDS } from '../../training/story/gangPlan.ts';
 import {
   buildPodTemplate,
   type Change,
   type JobPlan,
   type PodPlan,
   TOPOLOGY,
-} from '../../untidy/changes.ts';
+} from '../../model/changes.ts';
+import { type GangPlan, OWNER_KINDS } from '../../training/story/gangPlan.ts';
 import type { Event } from '../story.ts';
 import { Author } from './author.ts';
 import { MODEL, somePools, TAINT } from './platform.ts';

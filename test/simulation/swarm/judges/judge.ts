@@ -1,5 +1,5 @@
+import type { Finding } from '../../model/finding.ts';
 import type { Stage } from '../../stage.ts';
-import type { Finding } from '../../untidy/finding.ts';
 import type { Event } from '../story.ts';
 
 /** Judges one run. It may also listen to the API server, and add to `Run.findings` at any time. */

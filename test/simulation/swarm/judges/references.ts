@@ -1,8 +1,8 @@
-import { judgePools } from '../../pools/judgeStory.ts';
-import { judgeSharing } from '../../sharing/judgeStory.ts';
-import { judgeUntidy } from '../../untidy/judgeStory.ts';
-import { NotificationLog } from '../../untidy/notificationLog.ts';
+import { NotificationLog } from '../../safety/reports/notificationLog.ts';
 import type { JudgeOf } from '../run.ts';
+import { judgePools } from './judgePools.ts';
+import { judgeSharing } from './judgeSharing.ts';
+import { judgeUntidy } from './judgeUntidy.ts';
 
 const REFERENCES = { untidy: judgeUntidy, sharing: judgeSharing, pools: judgePools };
 

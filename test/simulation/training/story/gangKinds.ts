@@ -1,7 +1,7 @@
 import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import { BATCH_JOBS, STATEFUL_SETS } from '../../../../common/schema/kubeKinds.ts';
 import type { PodTemplateSpec } from '../../../../common/schema/kubeObjects.ts';
-import type { Labels } from '../../untidy/cluster.ts';
+import type { Labels } from '../../model/observed/cluster.ts';
 import type { GangPlan, PartPlan } from './gangPlan.ts';
 
 /** How one kind of controller describes a gang, and labels and owns its Pods. */

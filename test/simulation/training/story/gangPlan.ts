@@ -1,4 +1,4 @@
-import type { PodPlan } from '../../untidy/changes.ts';
+import type { PodPlan } from '../../model/changes.ts';
 
 export const RACK = 'example.com/rack';
 export const OWNER_KINDS = ['JobSet', 'LeaderWorkerSet', 'RayCluster', 'MPIJob'] as const;

@@ -1,0 +1,40 @@
+import { agentsIn, poolsIn } from '../../model/observed/poolScene.ts';
+import type { Scene } from '../../model/observed/scene.ts';
+import { due } from '../../progress/due/judgePoolsDue.ts';
+import type { Cases } from '../../safety/cases.ts';
+import { hopeless } from '../../safety/evictions/judgeHopeless.ts';
+import { loops, reclaim } from '../../safety/evictions/judgePoolEvictions.ts';
+import { shares } from '../../safety/reports/judgeShares.ts';
+import { gangs } from '../../safety/starts/judgeGangs.ts';
+import { order } from '../../safety/starts/judgePoolOrder.ts';
+import { Run } from '../run.ts';
+import type { Judge } from './judge.ts';
+import { judgeSharing } from './judgeSharing.ts';
+import type { Judges } from './referee.ts';
+
+/** Gangs in different pools may accumulate at the same time. */
+const { onState: _oneGangAtATime, ...gangsInPools } = gangs;
+
+const judgesFor = (cases: Cases): Judges => ({
+  loops,
+  reclaim: reclaim(cases),
+  due: due(cases),
+  hopeless,
+  gangs: gangsInPools,
+  pools: order(cases),
+  shares: shares(cases),
+});
+
+function describePool(scene: Scene, pool: string): string {
+  const nodes = agentsIn(scene.agents, pool).map(({ name }) => name);
+  const shown = [...scene.roles].flatMap(([path, { status }]) => {
+    const amounts = status?.pools?.find(({ name }) => name === pool)?.entitlement;
+    return amounts ? `${path} ${amounts['cpus'] ?? 0}/${amounts['gpus'] ?? 0}` : [];
+  });
+  return `pool ${pool} (${nodes.join(' ')}) shows the entitled cpus/gpus ${shown.join(', ')}`;
+}
+
+export const judgePools = (run: Run): Judge =>
+  judgeSharing(run, judgesFor(run.stage.facts.cases), (scene) =>
+    poolsIn(scene).map(({ name }) => describePool(scene, name)),
+  );
