@@ -2344,6 +2344,15 @@ spec:
                         description: Rule that allowed the preemption.
                         type: string
                         maxLength: 128
+                      rules:
+                        description: Eviction rules that allowed the preemption.
+                        type: array
+                        maxItems: 16
+                        items:
+                          description: Name of an eviction rule, such as HigherTier or FairShare.
+                          type: string
+                          maxLength: 64
+                        x-kubernetes-list-type: atomic
                       agent:
                         description: Node on which the instance will run.
                         type: string
@@ -2698,6 +2707,29 @@ spec:
                         description: Rule that allowed the preemption.
                         type: string
                         maxLength: 128
+                      cause:
+                        description: What the message says, for programs.
+                        type: object
+                        required:
+                          - code
+                        properties:
+                          code:
+                            description: Preemption, Revocation or KubeScheduler.
+                            type: string
+                            maxLength: 64
+                          preemptor:
+                            description: 'For Preemption: the work that gets the capacity.'
+                            type: string
+                            maxLength: 1024
+                          rules:
+                            description: Eviction rules that allowed the preemption.
+                            type: array
+                            maxItems: 16
+                            items:
+                              description: Name of an eviction rule, such as HigherTier or FairShare.
+                              type: string
+                              maxLength: 64
+                            x-kubernetes-list-type: atomic
                       at:
                         description: When the Pod was evicted.
                         type: string

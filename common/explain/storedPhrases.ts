@@ -5,6 +5,8 @@
  * The phrases are copies, and no wording uses them: what is stored does not change with the wording.
  */
 
+import type { EvictionRuleName } from '../model/causes/evictionRule.ts';
+import type { StoredLossCause } from '../model/causes/stopCause.ts';
 import type { StoredWaitCause } from '../model/causes/storedWaitCause.ts';
 
 /** Returns the causes in `status.pending.summary` of 0.7.0 on which a new leader acts. */
@@ -12,4 +14,66 @@ export function waitCausesInSummary(summary: string): readonly StoredWaitCause[]
   if (summary.includes(', and evicts nothing meanwhile'))
     return [{ code: 'RetryAvoidsNodes', evictsNothing: true }];
   return summary.includes('waiting for its turn') ? [{ code: 'WaitsForTurn' }] : [];
+}
+
+const RULE_TITLES = new Map<string, EvictionRuleName>([
+  ['"higher tier"', 'HigherTier'],
+  ['"guarantee"', 'Guarantee'],
+  ['"fair share"', 'FairShare'],
+  ['"base share"', 'BaseShare'],
+  ['"higher priority"', 'HigherPriority'],
+  ['"essential task"', 'EssentialTask'],
+  ['"larger replacement"', 'LargerReplacement'],
+]);
+
+/** Returns the `rules` of a preemption of 0.7.0, which names them in its message. */
+export const rulesInMessage = (message = ''): EvictionRuleName[] =>
+  [...RULE_TITLES].flatMap(([title, name]) => (message.includes(title) ? name : []));
+
+/** True if a preemption from before the field `reason` was abandoned because a victim was stuck. */
+export const isStuckVictimMessage = (message = ''): boolean =>
+  message.endsWith('which does not end');
+
+/** Returns the `cause` of an entry of `status.preempted` of 0.7.0, if it is Mezzo's own preemption. */
+export function lossCauseInMessage(message = ''): StoredLossCause | undefined {
+  const preemptor = /^for ([^;]+)/.exec(message)?.[1];
+  if (preemptor === undefined) return undefined;
+  return { code: 'Preemption', preemptor, rules: rulesInMessage(message) };
+}
+
+/** Returns the id of the preemption that an event `TaskPreempted` announces. */
+export const preemptionIdInNote = (note = ''): string | undefined =>
+  /record (\S+)\)/.exec(note)?.[1];
+
+/** True if an event `TaskPreempted` names this victim, by its Pod or by its instance. */
+export const isNoteAbout = (note: string, pod: string, instance: number | undefined): boolean =>
+  note.startsWith(`Pod ${pod} `) || note.startsWith(`instance ${instance} `);
+
+const EVICTED = 'the Pod is evicted, because ';
+const STOP_ADVICE = [
+  '; the gang waits again as a whole',
+  '; raise the Quota to run both',
+  '; raise the Quota, or have an administrator annotate such a Pod with mezzo.dev/above-limit=true',
+];
+
+/** Returns the `why` in an event about a guest, or undefined if the event announces no eviction. */
+export function whyInStopEvent(
+  { reason = '', note = '' }: { readonly reason?: string; readonly note?: string },
+  pod: string,
+  agent: string,
+): string | undefined {
+  const subject = `Pod ${pod} on ${agent}`;
+  const openings = new Map([
+    ['TaskKilled', [`killed ${subject}: `, 'killed an instance to replace it: ']],
+    ['TaskPreempted', [`${subject} was `]],
+    ['TaskRevoked', [`${subject} was `]],
+    ['TaskMoved', [`${subject} is `]],
+    ['Replaced', [EVICTED]],
+    ['GangIncomplete', [EVICTED]],
+    ['OverLimit', [EVICTED]],
+    ['RanTooLong', [EVICTED]],
+  ]);
+  const opening = openings.get(reason)?.find((text) => note.startsWith(text));
+  const advice = STOP_ADVICE.find((text) => note.endsWith(text)) ?? '';
+  return opening && note.slice(opening.length, note.length - advice.length);
 }

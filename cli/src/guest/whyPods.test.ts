@@ -148,13 +148,22 @@ test.each(['Job', 'AdhocJob'])(
 test.each([
   { name: 'deployment/web', created: '10:00', says: 'for Deployment/b/whole; a rule' },
   { name: 'deployment/web', created: '10:00', message: 'a rule', says: 'for PodSet/b/x; a rule' },
+  { name: 'deployment/web', created: '10:00', code: 'Preemption', message: 'x', says: 'x' },
+  {
+    name: 'deployment/web',
+    created: '10:00',
+    code: 'Revocation',
+    message: 'for x',
+    says: 'for PodSet/b/x; for x',
+  },
   { name: 'deployment/web', created: '10:06', says: undefined },
   { name: 'pod/web-b', created: '10:06', says: 'for Deployment/b/whole; a rule' },
 ])('the eviction of 10:05, for $name that was created at $created: $says', async (row) => {
-  const { name, created, message = 'for Deployment/b/whole; a rule', says } = row;
+  const { name, created, code, message = 'for Deployment/b/whole; a rule', says } = row;
   const creationTimestamp = `2026-01-01T${created}:00Z`;
   const pod = ownedPod('web-b', { gates });
-  const eviction = { pod: 'a/web-a', by: 'PodSet/b/x', at: '2026-01-01T10:05:00Z', message };
+  const cause = code && { code };
+  const eviction = { pod: 'a/web-a', by: 'PodSet/b/x', at: '2026-01-01T10:05:00Z', cause, message };
   const objects: typeof OBJECTS = {
     pods: [{ ...pod, kind: 'Pod', metadata: { ...pod.metadata, creationTimestamp } }],
     'deployments.apps/web': [{ kind: 'Deployment', metadata: { name: 'web', creationTimestamp } }],

@@ -1,3 +1,5 @@
+import { lossCauseInMessage } from '../../../common/explain/storedPhrases.ts';
+import type { StoredLossCause } from '../../../common/model/causes/stopCause.ts';
 import { since } from '../table.ts';
 
 /** An entry of `status.preempted`. */
@@ -5,6 +7,7 @@ export interface Eviction {
   readonly pod: string;
   readonly by: string;
   readonly rule: string;
+  readonly cause?: StoredLossCause | undefined;
   readonly at: string;
   readonly message?: string | undefined;
 }
@@ -14,9 +17,9 @@ export function describeLastEviction(evictions: readonly Eviction[], now: Date):
   return evictions
     .toSorted((left, right) => Date.parse(left.at) - Date.parse(right.at))
     .slice(-1)
-    .map(({ pod, by, rule, at, message = rule }) => {
+    .map(({ pod, by, rule, at, message = rule, cause = lossCauseInMessage(message) }) => {
       // The message of a preemption begins with the preemptor, and names a PodSet by its owner.
-      const cause = message.startsWith('for ') ? message : `for ${by}; ${message}`;
-      return `last eviction: ${since(at, now)} ago, Pod ${pod} ${cause}`;
+      const why = cause?.code === 'Preemption' ? message : `for ${by}; ${message}`;
+      return `last eviction: ${since(at, now)} ago, Pod ${pod} ${why}`;
     });
 }

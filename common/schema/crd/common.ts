@@ -284,6 +284,12 @@ export const Constraints = z
   .optional()
   .meta(kube({ description: 'Rules on where instances may run; all must hold.', list: 'atomic' }));
 
+const EvictionRules = z
+  .array(text(64, 'Name of an eviction rule, such as HigherTier or FairShare.'))
+  .max(16)
+  .optional()
+  .meta(kube({ description: 'Eviction rules that allowed the preemption.', list: 'atomic' }));
+
 export const PreemptionRecord = z.object({
   id: text(253, 'Id of the preemption. The evicted Pods carry it as an annotation.'),
   phase: z
@@ -294,6 +300,7 @@ export const PreemptionRecord = z.object({
   preemptor: text(512, 'Job the capacity is freed for: kind/namespace/name.'),
   instance: count('Instance of the job that will run on the freed capacity.'),
   rule: text(128, 'Rule that allowed the preemption.'),
+  rules: EvictionRules,
   agent: text(253, 'Node on which the instance will run.'),
   victims: z
     .array(
@@ -340,6 +347,14 @@ export const PreemptedRecord = z.object({
   pod: text(512, 'Pod that was evicted: namespace/name.'),
   by: text(512, 'Cause of the eviction: the kind/namespace/name of a job or a Pod, or Agent/name.'),
   rule: text(128, 'Rule that allowed the preemption.'),
+  cause: z
+    .object({
+      code: text(64, 'Preemption, Revocation or KubeScheduler.'),
+      preemptor: text(1024, 'For Preemption: the work that gets the capacity.').optional(),
+      rules: EvictionRules,
+    })
+    .optional()
+    .describe('What the message says, for programs.'),
   at: time('When the Pod was evicted.'),
   number: count('Sequence number among the evicted Pods of the workload, from 1.').optional(),
   stopsGang: z.boolean().optional().describe('True if the whole gang of the Pod must stop.'),

@@ -1,3 +1,4 @@
+import { whyInStopEvent } from '../../../common/explain/storedPhrases.ts';
 import { keyOf } from '../../../common/model/keys.ts';
 import { within } from '../../../common/ports/clock.ts';
 import { ignoring, type KubeObject } from '../../../common/ports/kubeApi.ts';
@@ -6,9 +7,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { Cache } from '../runtime/cache.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import { disruptionOf, disruptionTargetOf } from '../tasks/endCause.ts';
-import { evictedGuest } from '../tasks/killTask.ts';
 import { timeOf } from '../tasks/podTimes.ts';
-import { whyInNote } from '../tasks/rules/stopCauses.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import type { ReadTools } from './guestTools.ts';
 
@@ -73,10 +72,11 @@ async function readEvents(tools: Tools, namespace: string, pods: readonly Pod[])
   };
   const list = await tools.kube.list<PodEvent>(EVENTS, options).catch(ignoring());
   const byUid = new Map(pods.map((pod) => [pod.metadata.uid, pod]));
-  for (const { reason = '', note = '', regarding, eventTime, series } of list?.items ?? []) {
+  for (const event of list?.items ?? []) {
+    const { regarding, eventTime, series } = event;
     const pod = byUid.get(regarding?.uid);
     if (pod && isOfEviction(pod, series?.lastObservedTime ?? eventTime))
-      explain(tools, pod, whyInNote(reason, note, evictedGuest(taskViewOf(pod))));
+      explain(tools, pod, whyInStopEvent(event, pod.metadata.name, taskViewOf(pod).agent));
   }
 }
 

@@ -75,7 +75,8 @@ async function record(tools: RecordTools, preemptor: TaskView, victim: Pod): Pro
   const [id, at] = [`kube-scheduler.${uid}`, isoTime(tools.clock.nowMs())];
   const message = `kube-scheduler preempted ${pod} on ${agent} for ${preemptor.key}, which had no capacity after its admission; a PriorityClass with preemptionPolicy Never prevents this`;
   if (task) {
-    await recordLoss(tools, { task, record: { id, by, rule: RULE, at, message } });
+    const cause = { code: 'KubeScheduler' } as const;
+    await recordLoss(tools, { task, record: { id, by, rule: RULE, cause, at, message } });
     const job = task.pod.guest ? undefined : tools.workloads.get(task.jobKey ?? '')?.object;
     const subject = job ? `instance ${task.instance}` : `Pod ${victim.metadata.name}`;
     const note = `${subject} on ${task.agent} was preempted by kube-scheduler for ${preemptor.key}`;

@@ -1,3 +1,10 @@
+import { describePreempted, STOP_WORDS } from '../../../common/explain/stops.ts';
+import {
+  isNoteAbout,
+  lossCauseInMessage,
+  preemptionIdInNote,
+} from '../../../common/explain/storedPhrases.ts';
+import { EVICTION_RULE_NAMES } from '../../../common/model/causes/evictionRule.ts';
 import { parseKey } from '../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { ignoring, type KubeApi, type KubeObject } from '../../../common/ports/kubeApi.ts';
@@ -5,6 +12,7 @@ import { EVENTS } from '../../../common/schema/kubeKinds.ts';
 import type { EventRecorder } from '../runtime/eventRecorder.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import type { World } from '../runtime/world.ts';
+import type { Preempted } from '../scheduler/workload.ts';
 import { announce } from '../tasks/killTask.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
@@ -32,8 +40,9 @@ interface Evicted {
   /** The id of the preemption. */
   readonly id: string;
   readonly atMs: number;
-  /** The event's note begins with one of these. */
-  readonly subjects: readonly string[];
+  readonly pod: string;
+  /** The event of a job's task names the instance instead of the Pod. */
+  readonly instance?: number;
   readonly record: () => void;
 }
 
@@ -62,12 +71,12 @@ export async function announceInherited(
   const options = { fieldSelector: 'reason=TaskPreempted', limit: MAX_EVENTS };
   const items = (await kube.list<StoredEvent>(EVENTS, options).catch(ignoring()))?.items;
   if (items === undefined || items.length >= MAX_EVENTS) return;
-  const byId = Map.groupBy(items, ({ note = '' }) => /record (\S+)\)/.exec(note)?.[1]);
-  for (const { id, atMs, subjects, record } of evicted) {
+  const byId = Map.groupBy(items, ({ note }) => preemptionIdInNote(note));
+  for (const { id, atMs, pod, instance, record } of evicted) {
     // Ids and names are reused, so an earlier event is that of another eviction.
     const isOwn = ({ note = '', eventTime, series }: StoredEvent): boolean =>
       (timeOf(series?.lastObservedTime ?? eventTime) ?? 0) >= atMs - 1_000 &&
-      subjects.some((subject) => note.startsWith(`${subject} `));
+      isNoteAbout(note, pod, instance);
     if (!byId.get(id)?.some(isOwn)) record();
   }
 }
@@ -76,34 +85,44 @@ export async function announceInherited(
 const evictedTasks = (tools: Tools): Evicted[] =>
   tools.world.pods.list().flatMap((pod) => {
     const { name, deletionTimestamp, annotations = {} } = pod.metadata;
-    const [id, why] = [annotations[ANNOTATION.preemptedBy], annotations[ANNOTATION.killReason]];
+    const id = annotations[ANNOTATION.preemptedBy];
+    const why = annotations[ANNOTATION.killReason];
     if (pod.guest || !deletionTimestamp || id === undefined || why === undefined) return [];
     const task = taskViewOf(pod);
     return {
       id,
       atMs: timeOf(annotations[ANNOTATION.killedAt]) ?? 0,
-      subjects: [`Pod ${name}`, `instance ${task.instance}`],
+      pod: name,
+      instance: task.instance,
       record: () => announce(tools, task, { cause: 'preemption', why }, { timing: 'after' }),
     };
   });
 
 /** A guest has no reason on it, and may be gone. Its PodSet has the record. */
-const evictedGuests = ({ world, recorder }: Tools): Evicted[] =>
-  world.podSets
+const evictedGuests = (tools: Tools): Evicted[] =>
+  tools.world.podSets
     .list()
     .flatMap(({ status }) => status?.preempted ?? [])
-    .flatMap(({ id, pod: key, rule, at, message = '' }) => {
-      // Only Mezzo's own preemptions have such a message.
-      const [, title, ground] = /^for ([^;]+)(.*)$/.exec(message) ?? [];
-      const [atMs, metadata] = [timeOf(at) ?? 0, parseKey(key)];
-      const named = world.pods.get(metadata);
-      // A StatefulSet reuses the names of its Pods.
-      const pod = named && taskViewOf(named).createdAtMs <= atMs ? named : undefined;
-      if (title === undefined || (pod && !pod.metadata.deletionTimestamp)) return [];
-      const subject = `Pod ${metadata.name}`;
-      const where = pod ? ` on ${taskViewOf(pod).agent}` : '';
-      const note = `${subject}${where} was preempted by ${title} (${rule}, record ${id})${ground}`;
-      const about = pod ?? { apiVersion: 'v1', kind: 'Pod', metadata };
-      const record = () => recorder.event(about, 'Warning', 'TaskPreempted', note);
-      return { id, atMs, subjects: [subject], record };
-    });
+    .flatMap((loss) => evictedGuest(tools, loss) ?? []);
+
+/** Returns undefined unless Mezzo itself has preempted the Pod, and the eviction has happened. */
+function evictedGuest({ world, recorder }: Tools, loss: Preempted): Evicted | undefined {
+  const cause = loss.cause ?? lossCauseInMessage(loss.message);
+  if (cause?.code !== 'Preemption') return undefined;
+  const atMs = timeOf(loss.at) ?? 0;
+  const metadata = parseKey(loss.pod);
+  const named = world.pods.get(metadata);
+  // A StatefulSet reuses the names of its Pods.
+  const pod = named && taskViewOf(named).createdAtMs <= atMs ? named : undefined;
+  if (pod && !pod.metadata.deletionTimestamp) return undefined;
+  const rules = EVICTION_RULE_NAMES.filter((name) => cause.rules?.includes(name));
+  const note = STOP_WORDS.preemption({
+    pod: metadata.name,
+    agent: pod && taskViewOf(pod).agent,
+    fate: 'evicted',
+    why: describePreempted(loss, cause.preemptor ?? loss.by, rules),
+  });
+  const about = pod ?? { apiVersion: 'v1', kind: 'Pod', metadata };
+  const record = () => recorder.event(about, 'Warning', 'TaskPreempted', note);
+  return { id: loss.id, atMs, pod: metadata.name, record };
+}

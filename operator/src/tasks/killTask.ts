@@ -1,3 +1,5 @@
+import { STOP_WORDS, type Stop } from '../../../common/explain/stops.ts';
+import type { StopCause } from '../../../common/model/causes/stopCause.ts';
 import { keyOf, parseJobKey } from '../../../common/model/keys.ts';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
@@ -18,13 +20,7 @@ import {
   whyJobWouldFail,
 } from './jobTracking.ts';
 import type { Intent } from './rules/podState.ts';
-import {
-  heeds,
-  STOP_CAUSES,
-  type StopCause,
-  type StoppedTask,
-  stopNoteOf,
-} from './rules/stopCauses.ts';
+import { heeds, STOP_CAUSES } from './rules/stopCauses.ts';
 import type { TaskView } from './taskView.ts';
 import { clearKillReason, isGoneOrReplaced, UNTRACKED } from './taskWrites.ts';
 
@@ -113,31 +109,29 @@ const IS_EVICTION = {
   drain: true,
 } as const satisfies Record<Intent, boolean>;
 
-/** How an event names a guest that is evicted. */
-export const evictedGuest = ({ pod, agent }: TaskView): StoppedTask => ({
-  subject: `Pod ${pod.metadata.name} on ${agent}`,
-  fate: 'the Pod is evicted',
-});
+type Fate = Stop['fate'];
 
 /** Records the event of an order, if this is the time for it. An event of a job's task goes to the job. */
 export function announce(
   { world, recorder }: Pick<KillTools, 'world' | 'recorder'>,
   task: TaskView,
   { cause, why }: Pick<KillTaskOrder, 'cause' | 'why'>,
-  { timing, fate }: { readonly timing: 'before' | 'after'; readonly fate?: string | undefined },
+  { timing, fate }: { readonly timing: 'before' | 'after'; readonly fate?: Fate | undefined },
 ): void {
   const rule = STOP_CAUSES[cause];
   if (rule.timing !== timing) return;
   const { kind, ...key } = parseJobKey(task.jobKey ?? '');
   const jobs = kind === 'ServiceJob' ? world.serviceJobs : world.adhocJobs;
-  const isAboutPod = task.pod.guest || task.jobKey === undefined || rule.wording === 'because';
+  const isAboutPod = task.pod.guest || task.jobKey === undefined || rule.regarding === 'pod';
   const job = isAboutPod ? undefined : jobs.get(key);
-  const guest = evictedGuest(task);
-  const stopped = {
-    subject: job ? `instance ${task.instance} on ${task.agent}` : guest.subject,
-    fate: fate ?? (task.pod.guest ? guest.fate : 'the task is stopped'),
-  };
-  recorder.event(job ?? task.pod, rule.type, rule.event, stopNoteOf(cause, stopped, why));
+  const note = STOP_WORDS[cause]({
+    pod: task.pod.metadata.name,
+    instance: job && task.instance,
+    agent: task.agent,
+    fate: fate ?? (task.pod.guest ? 'evicted' : 'stopped'),
+    why,
+  });
+  recorder.event(job ?? task.pod, rule.type, rule.event, note);
 }
 
 /** The last step before the first write. */
@@ -146,7 +140,7 @@ async function begin(tools: KillTools, task: TaskView, order: KillTaskOrder): Pr
   announce(tools, task, order, { timing: 'before' });
 }
 
-function end(tools: KillTools, task: TaskView, order: KillTaskOrder, fate?: string): KillOutcome {
+function end(tools: KillTools, task: TaskView, order: KillTaskOrder, fate?: Fate): KillOutcome {
   if (order.leavesFirst !== true) announce(tools, task, order, { timing: 'after', fate });
   return { kind: 'stopped' };
 }
@@ -273,14 +267,14 @@ async function requestEviction(
   pod: Pod,
   options: DeleteOptions,
   cause: StopCause,
-): Promise<string | undefined> {
+): Promise<Fate | undefined> {
   try {
     await kube.evict(keyOf(pod), options);
     return undefined;
   } catch (error) {
     if (heeds(cause, 'budget') || !isKubeError(error, 'disruptionForbidden')) throw error;
     await kube.delete(PODS, keyOf(pod), options);
-    return 'the Pod is deleted in spite of its PodDisruptionBudget';
+    return 'deleted';
   }
 }
 

@@ -940,6 +940,15 @@ spec:
                             description: Rule that allowed the preemption.
                             type: string
                             maxLength: 128
+                          rules:
+                            description: Eviction rules that allowed the preemption.
+                            type: array
+                            maxItems: 16
+                            items:
+                              description: Name of an eviction rule, such as HigherTier or FairShare.
+                              type: string
+                              maxLength: 64
+                            x-kubernetes-list-type: atomic
                           agent:
                             description: Node on which the instance will run.
                             type: string
@@ -1166,6 +1175,15 @@ spec:
                             description: Rule that allowed the preemption.
                             type: string
                             maxLength: 128
+                          rules:
+                            description: Eviction rules that allowed the preemption.
+                            type: array
+                            maxItems: 16
+                            items:
+                              description: Name of an eviction rule, such as HigherTier or FairShare.
+                              type: string
+                              maxLength: 64
+                            x-kubernetes-list-type: atomic
                           agent:
                             description: Node on which the instance will run.
                             type: string

@@ -1,3 +1,4 @@
+import { describePreempted, withGround } from '../../../../common/explain/stops.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { entryOf, lazy } from '../../../../common/model/memo.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
@@ -6,14 +7,14 @@ import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { Budgets } from '../../placement/preemption/budgets.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
-import { EVICTION_RULES } from '../../sharing/rank.ts';
+import { namesOf } from '../../sharing/rank.ts';
 import { readJobOf } from '../../tasks/jobTracking.ts';
 import { evictionRefusal, killTask } from '../../tasks/killTask.ts';
 import { shownKeyOf } from '../../tasks/shownFramework.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { spareTask } from '../../tasks/taskWrites.ts';
-import { rulesAgainst, withGround } from '../records/describeGround.ts';
 import { openVictimsOf, unendedTaskOf } from '../records/preemptionRecords.ts';
+import { rulesAgainst } from '../records/recordedRules.ts';
 import { type Loss, MAX_LOSSES, recordLoss, stopsGang } from '../records/recordLoss.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
 import type { Preemption, Workload } from '../workload.ts';
@@ -49,7 +50,7 @@ interface Tools extends Omit<SchedulerTools, 'log'> {
 
 /** The evictions of one preemption. */
 export interface EvictionOrder {
-  readonly record: Pick<Preemption, 'id' | 'rule' | 'instance' | 'message'>;
+  readonly record: Pick<Preemption, 'id' | 'rule' | 'rules' | 'instance' | 'message'>;
   /** The victims that still run. None is evicted unless all pass their dry runs. */
   readonly victims: readonly TaskView[];
   /** The victims to evict now. */
@@ -170,13 +171,14 @@ export class Evictions {
   }
 
   #lossOf({ order, task }: Eviction, openVictims: Parameters<typeof stopsGang>[2]): DueEviction {
-    const [tools, preemptor, { id, instance }] = [this.#tools, this.#preemptor, order.record];
+    const tools = this.#tools;
+    const preemptor = this.#preemptor;
+    const { id, instance } = order.record;
     const title = preemptor.titleOf?.(instance) ?? preemptor.key;
-    const rules = rulesAgainst(order.record, tools.workloads.get(preemptor.key), task);
+    const rules = namesOf(rulesAgainst(order.record, tools.workloads.get(preemptor.key), task));
     // A plan that reclaims may also preempt within its own role.
-    const isByPriority = rules.length === 1 && rules[0] === EVICTION_RULES.higherPriority;
+    const isByPriority = rules.length === 1 && rules[0] === 'HigherPriority';
     const rule = isByPriority ? 'PriorityWithinRole' : order.record.rule;
-    const what = `preempted by ${title} (${rule}, record ${id})`;
     return {
       order,
       task,
@@ -185,12 +187,13 @@ export class Evictions {
         id,
         by: shownKeyOf(tools.world, preemptor.key),
         rule,
+        cause: { code: 'Preemption', preemptor: title, rules: [...rules] },
         at: isoTime(tools.clock.nowMs()),
         // `mezzo job why` prints this in place of `by`, which does not name the owner of a PodSet.
         message: withGround(`for ${title}`, rules),
         ...(stopsGang(tools, task, openVictims) && { stopsGang: true }),
       },
-      why: withGround(what, rules),
+      why: describePreempted({ id, rule }, title, rules),
     };
   }
 

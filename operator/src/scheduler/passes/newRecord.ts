@@ -1,14 +1,15 @@
+import { describeVictimCount, withGround } from '../../../../common/explain/stops.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { Forecast } from '../../placement/preemption/forecast.ts';
+import { namesOf } from '../../sharing/rank.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { shownFrameworkOf } from '../../tasks/shownFramework.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { graceMsOf } from '../goneByMs.ts';
 import { attemptOf, podNameOf } from '../records/decidePause.ts';
 import { subjectOf } from '../records/decideStep.ts';
-import { withGround } from '../records/describeGround.ts';
 import type { Preemption, Workload } from '../workload.ts';
 import { warningMsOf } from './frameworks/evictionWarnings.ts';
 import type { PlannedTask } from './plan.ts';
@@ -26,12 +27,11 @@ export const endOf = ({ pod }: TaskView, nowMs: number): number =>
 const isForPredecessor = ({ phase, instance }: Preemption, task: PendingTask): boolean =>
   task.gatedUid !== undefined && phase === 'Abandoned' && instance === task.instance;
 
-const deedOf = ({ length }: readonly unknown[]): string =>
-  length === 0 ? 'reserves capacity' : `evicts ${length} task(s)`;
-
+/** Returns the record without these victims. Its message gets the new count, and keeps the rest. */
 export function withoutVictims(record: Preemption, spared: readonly TaskView[]): Preemption {
   const victims = record.victims.filter(({ pod }) => spared.every(({ key }) => key !== pod));
-  const message = record.message?.replace(deedOf(record.victims), deedOf(victims));
+  const formerCount = describeVictimCount(record.victims.length);
+  const message = record.message?.replace(formerCount, describeVictimCount(victims.length));
   return { ...record, victims, ...(message && { message }) };
 }
 
@@ -56,12 +56,14 @@ export function newRecord(
     : [...victims, ...forecast.leavingFrom(agent.id)];
   const evictedAtMs = nowMs + Math.max(0, ...victims.map((victim) => warningMsOf(rule, victim)));
   const where = victims.every((victim) => victim.agent === agent.id) ? 'on' : 'to free capacity on';
+  const rules = namesOf(plan.rules);
   return {
     id: `${podName}.${Math.max(0, ...attempts) + 1}`,
     phase: 'Intended',
     preemptor: task.group.jobKey,
     instance: task.instance,
     rule,
+    rules: [...rules],
     agent: agent.id,
     victims: victims
       .toSorted((left, right) => (left.key < right.key ? -1 : 1))
@@ -78,8 +80,8 @@ export function newRecord(
     ),
     startedAt: isoTime(nowMs),
     message: withGround(
-      `${deedOf(victims)} ${where} ${agent.id} for ${subjectOf(workload.key, task.instance)}`,
-      plan.rules,
+      `${describeVictimCount(victims.length)} ${where} ${agent.id} for ${subjectOf(workload.key, task.instance)}`,
+      rules,
     ),
   };
 }

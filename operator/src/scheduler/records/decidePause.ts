@@ -1,3 +1,4 @@
+import { isStuckVictimMessage } from '../../../../common/explain/storedPhrases.ts';
 import { backOffMs } from '../../../../common/model/backOff.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
@@ -13,11 +14,6 @@ export const FREE_ATTEMPTS = 3;
 export const VICTIM_STUCK = 'VictimStuck';
 /** The `reason` of a preemption that was refused in a dry run. It cost no task, so no pause follows. */
 export const BLOCKED = 'PreemptionBlocked';
-/**
- * Older Mezzo versions wrote preemption records without a `reason`. In such a record, a message
- * with this ending means that a victim is stuck.
- */
-const RELEASED_STUCK_MESSAGE = 'which does not end';
 export const PAUSE = { firstMs: 30_000, longestMs: 600_000 };
 
 /** Returns the attempt number of a preemption. Its id is `<name of the waiting Pod>.<attempt>`. */
@@ -33,7 +29,7 @@ export function decidePause(records: readonly Preemption[], nowMs: number): stri
   const last = records.findLast(({ moves }) => moves === undefined);
   if (last?.phase !== 'Abandoned' || attemptOf(last) < FREE_ATTEMPTS) return undefined;
   if (last.reason === BLOCKED) return undefined;
-  if (last.reason === VICTIM_STUCK || last.message?.endsWith(RELEASED_STUCK_MESSAGE))
+  if (last.reason === VICTIM_STUCK || (!last.reason && isStuckVictimMessage(last.message)))
     return undefined;
   const untilMs =
     (timeOf(last.finishedAt) ?? 0) + backOffMs(PAUSE, attemptOf(last) - FREE_ATTEMPTS + 1);

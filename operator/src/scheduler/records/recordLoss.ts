@@ -1,3 +1,4 @@
+import type { LossCause } from '../../../../common/model/causes/stopCause.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { ignoring } from '../../../../common/ports/kubeApi.ts';
@@ -15,7 +16,7 @@ export interface Loss {
   readonly task: TaskView;
   /** The key of the workload that gets the room. Default: `record.by`, which is for users to read. */
   readonly preemptor?: string;
-  readonly record: Omit<Preempted, 'pod'>;
+  readonly record: Omit<Preempted, 'pod'> & { readonly cause: LossCause };
 }
 
 /** The write that is under way for each workload. Concurrent ones would only conflict. */
@@ -46,7 +47,8 @@ export const withdrawLoss = (workloads: Workloads, task: TaskView, id: string): 
   });
 
 async function inTurn(workloads: Workloads, task: TaskView, save: (of: Workload) => Promise<void>) {
-  const [writes, key] = [writesIn(workloads), task.jobKey ?? frameworkKeyOf(task.pod)];
+  const writes = writesIn(workloads);
+  const key = task.jobKey ?? frameworkKeyOf(task.pod);
   while (writes.has(key)) await writes.get(key);
   const workload = workloads.get(key);
   if (workload === undefined) return;

@@ -244,6 +244,7 @@ export class Revoker {
       id: `revoked.${task.pod.metadata.uid}`,
       by,
       rule: LACKS[lack].rule,
+      cause: { code: 'Revocation' } as const,
       at: isoTime(nowMs),
       message: why,
     };
