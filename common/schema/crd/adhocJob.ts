@@ -6,8 +6,6 @@ import {
   bornUnobserved,
   Constraints,
   PendingExplanation,
-  Preempted,
-  Preemptions,
   RecentFailures,
   StatusBase,
 } from './common.ts';
@@ -34,6 +32,7 @@ import { type CelRule, immutable, kube } from './kubeMeta.ts';
 import { Movable, RecentMoves } from './moves.ts';
 import { Notify, Outbox, Receivers } from './notifications.ts';
 import { JobPools } from './pool.ts';
+import { Preempted, Preemptions } from './preemptions.ts';
 import { Retrying } from './retrying.ts';
 import { InstanceCounts } from './serviceJob.ts';
 import { volumesHaveSource } from './taskInputs.ts';

@@ -2,9 +2,9 @@ import { z } from 'zod';
 import { FRAMEWORK_TIERS } from '../../model/job.ts';
 import { AccumulationRecord, BurstRecord } from './accumulation.ts';
 import { ResourceAmounts } from './amounts.ts';
-import { PreemptionRecord } from './common.ts';
 import { count, text, time } from './fields.ts';
 import { kube } from './kubeMeta.ts';
+import { PreemptionRecord } from './preemptions.ts';
 
 export const MAX_SEARCHED_POOLS = 64;
 

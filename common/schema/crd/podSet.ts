@@ -2,18 +2,12 @@ import { z } from 'zod';
 import { AccumulationRecord, BurstRecord } from './accumulation.ts';
 import { Allowance } from './allowance.ts';
 import { ResourceAmounts } from './amounts.ts';
-import {
-  bornUnobserved,
-  PendingExplanation,
-  Preempted,
-  Preemptions,
-  StatusBase,
-  Tier,
-} from './common.ts';
+import { bornUnobserved, PendingExplanation, StatusBase, Tier } from './common.ts';
 import { count, text, time } from './fields.ts';
 import { kube } from './kubeMeta.ts';
 import { RecentMoves } from './moves.ts';
 import { Outbox } from './notifications.ts';
+import { Preempted, Preemptions } from './preemptions.ts';
 
 export const MAX_ALLOWANCES = 2000;
 

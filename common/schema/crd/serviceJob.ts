@@ -5,8 +5,6 @@ import {
   bornUnobserved,
   Constraints,
   PendingExplanation,
-  Preempted,
-  Preemptions,
   RecentFailures,
   StatusBase,
 } from './common.ts';
@@ -26,6 +24,7 @@ import { kube } from './kubeMeta.ts';
 import { Movable, RecentMoves } from './moves.ts';
 import { Notify, Outbox, Receivers } from './notifications.ts';
 import { JobPools } from './pool.ts';
+import { Preempted, Preemptions } from './preemptions.ts';
 import { FormerProcesses } from './processes.ts';
 import { Update } from './serviceJobUpdate.ts';
 import { Sizing } from './sizing.ts';
