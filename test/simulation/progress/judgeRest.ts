@@ -13,6 +13,7 @@ import {
 } from '../model/observed/restScene.ts';
 import { ownerOf } from '../model/observed/scene.ts';
 import { placeOf } from '../podFacts.ts';
+import { watchEssential } from '../safety/evictions/judgeEssential.ts';
 import { watchThirdEvictions } from '../safety/evictions/judgeThirdEvictions.ts';
 import { Facts, isReady, REACTION_MS } from '../safety/facts/facts.ts';
 import { readGang } from '../safety/facts/gang.ts';
@@ -22,9 +23,9 @@ import { Chronicle } from '../safety/starts/chronicle.ts';
 import { judgeBurstsAtRest } from '../safety/starts/judgeBursts.ts';
 import { isGuilty, type Judge, pronounce, type Verdict } from '../swarm/judges/judge.ts';
 import { Run } from '../swarm/run.ts';
-import { delayedUntilMs, judgeDue } from './due/judgeDue.ts';
+import { delayedUntilMs } from './due/grace.ts';
+import { dueAtRest, essentialDueAtRest, sharesDueAtRest } from './due/judgeDue.ts';
 import { judgePlenty } from './endings.ts';
-import { judgeEssentialDue, judgeSharesDue, watchEssential } from './judgeEssential.ts';
 import { judgeHeldShares } from './judgeHeldShares.ts';
 import {
   hasRolledOut,
@@ -117,9 +118,9 @@ const judgeStuckMembers = ({ facts }: Rest): readonly Verdict[] =>
     }));
 
 const QUESTIONS = [
-  ['waiting work', 'due', judgeDue],
-  ['essential tasks', 'essential', judgeEssentialDue],
-  ['fair shares', 'essential', judgeSharesDue],
+  ['waiting work', 'due', dueAtRest],
+  ['essential tasks', 'essential', essentialDueAtRest],
+  ['fair shares', 'essential', sharesDueAtRest],
   ['shares of waiting roles', 'shares', judgeHeldShares],
   ['services at rest', 'due', judgeServices],
   ['drains', 'due', judgeDrains],

@@ -4,6 +4,7 @@ import { NAMESPACE } from '../jobs.ts';
 import { burstOf, endsBurst, passesBursts } from '../model/fit/bursts.ts';
 import { canStart, type Demand } from '../model/fit/demands.ts';
 import { ESSENTIAL, gradeOf, hasExempt } from '../model/fit/essential.ts';
+import { isPinned, missedNodes } from '../model/fit/nominations.ts';
 import { meetsRefusedLimit, refusingBudgets } from '../model/fit/reference.ts';
 import { hasRoom } from '../model/fit/room.ts';
 import { type Agent, isWithin, type LivePod, matches } from '../model/observed/cluster.ts';
@@ -21,7 +22,6 @@ import {
   type SharedJob,
 } from '../model/observed/scene.ts';
 import { exceeds, staysWithin, type View } from '../model/shares/standings.ts';
-import { isPinned, missedNodes } from './due/judgeDue.ts';
 import { outdatedTasks, replaceable } from './judgeServices.ts';
 
 // All that may keep a role below its fair share. Each protection is as narrow as its rule.

@@ -4,7 +4,7 @@ import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { onlyReclaims } from '../../frameworkJobs.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
-import { readAmounts } from '../../safety/facts/amounts.ts';
+import { copiesIn, readAmounts } from '../../safety/facts/amounts.ts';
 import { appOf, GangController } from '../../training/story/gangController.ts';
 import { RACK } from '../../training/story/gangPlan.ts';
 import { chargedScene } from '../observed/chargedScene.ts';
@@ -36,10 +36,13 @@ import { viewsOf } from '../shares/viewsOf.ts';
 import { withHoldsOfOthers } from './accumulated.ts';
 import { freeOn } from './books.ts';
 import {
+  arePeers,
+  gradeOf,
   isExemptFromDefault,
   isKeptWithinShare,
   reportsBudget,
   reportsKeptVictim,
+  SPARE,
 } from './essential.ts';
 import { fits, meetsRefusedLimit, outranks, withTask } from './reference.ts';
 import { afterReclaims, seenBy } from './room.ts';
@@ -211,9 +214,8 @@ export function isWithinShare(rest: Rest, job: Job, victims: readonly LivePod[])
     .some((view) => isKeptFromTier(view, job, view.scene.pods.filter(isVictim), 'must'));
 }
 
-/** Says how the demand gets room in `scene`, if it certainly does. */
-export function roomFor(rest: Rest, demand: Demand, scene = rest.scene) {
-  if (canStart(rest, demand, scene)) return 'free room';
+/** Returns all plain victims of a production task, if it can start without them. */
+export function plainVictimsFor(rest: Rest, demand: Demand, scene = rest.scene) {
   const { tier, mayPreempt, framework, isUnnamed } = demand.job;
   // A framework or a part of a gang has no status that says why it waits, and a status names only one
   // obstacle. Then only the reference can tell.
@@ -236,6 +238,26 @@ export function roomFor(rest: Rest, demand: Demand, scene = rest.scene) {
     !onlyReclaims(framework) &&
     !scene.agents.some((agent) => meetsRefusedLimit(scene, demand.job, agent)) &&
     canStart(rest, demand, after)
-    ? 'the room of victims'
+    ? victims
     : undefined;
 }
+
+/** Says how the demand gets room in `scene`, if it certainly does. */
+export function roomFor(rest: Rest, demand: Demand, scene = rest.scene) {
+  if (canStart(rest, demand, scene)) return 'free room';
+  return plainVictimsFor(rest, demand, scene) && 'the room of victims';
+}
+
+/** Returns the spare tasks of the job's peers that are at least as large, so that a share which covers one covers the job. */
+export const sparesFor = (
+  rest: Rest,
+  job: Job,
+  { amounts }: Pick<Job, 'amounts'> = job,
+): readonly LivePod[] =>
+  rest.scene.pods.filter(
+    (pod) =>
+      arePeers(job, ownerOf(rest.scene, pod)) &&
+      isPlainVictim(rest, pod) &&
+      gradeOf(rest.scene, pod) === SPARE &&
+      copiesIn(pod.amounts, amounts) > 0,
+  );

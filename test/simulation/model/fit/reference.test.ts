@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { judgeWaiting } from '../../progress/due/judgeWaiting.ts';
+import { dueByRank } from '../../progress/due/judgeDue.ts';
 import type { Quota } from '../../safety/facts/quotaRules.ts';
 import { judgeReasons } from '../../safety/reports/judgeReasons.ts';
 import { faultsOfPod } from '../../safety/starts/placementLog.ts';
@@ -233,10 +233,7 @@ test.each<[string, Partial<Job>, boolean]>([
   ['is due to a service that ran before', { isEstablished: true }, true],
   ['is due to a job within its guarantee', { role: 'db' }, true],
 ])('gathered room %s', (_name, more, isDue) => {
-  const findings = judgeWaiting(
-    whileAccumulating(job('small', { ...SMALL, ...more })),
-    () => false,
-  );
+  const findings = dueByRank(whileAccumulating(job('small', { ...SMALL, ...more })), () => false);
   expect(findings.map(({ kind }) => kind)).toEqual(isDue ? ['free room is not used'] : []);
 });
 
@@ -305,7 +302,7 @@ test.each([
     pools: [],
     budgets: row.budgetsFor.map((app) => ({ name: `apps/${app}`, labels: { app }, allowed: 0 })),
   };
-  const findings = [...judgeWaiting(cluster, () => row.isCovered), ...judgeReasons(cluster)];
+  const findings = [...dueByRank(cluster, () => row.isCovered), ...judgeReasons(cluster)];
   expect(findings.map(({ kind }) => kind)).toEqual(row.kinds);
 });
 

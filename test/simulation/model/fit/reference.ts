@@ -314,7 +314,10 @@ export function withTask(cluster: Cluster, job: Job, agent: Agent): Cluster {
   return { ...cluster, pods: [...cluster.pods, pod] };
 }
 
-export const without = (cluster: Cluster, gone: readonly LivePod[]): Cluster => ({
+export const without = <Whole extends Cluster>(
+  cluster: Whole,
+  gone: readonly LivePod[],
+): Whole => ({
   ...cluster,
   pods: cluster.pods.filter((pod) => !gone.includes(pod)),
 });
@@ -410,6 +413,3 @@ export function legalPreemption(
       return witness;
   return undefined;
 }
-
-export const describeWitness = ({ agent, victims }: Witness): string =>
-  `on ${agent.name} after stopping ${victims.map((pod) => `${pod.name} (${pod.node})`).join(', ')}`;

@@ -179,7 +179,7 @@ export function isHopeless(scene: Scene, job: SharedJob): boolean {
 
 /**
  * Returns the scene after the ad-hoc tasks of all other jobs have ended. The job's own tasks stay,
- * because each frees the room of a whole instance at once: `owedRoom` demands that room as free.
+ * because each frees the room of a whole instance at once: `judgeDue.ts` demands that room as free.
  */
 export const afterAdhocTasks = (scene: Scene, job: SharedJob): Scene =>
   dropping(scene, (pod) => {

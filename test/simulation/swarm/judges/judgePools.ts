@@ -1,6 +1,6 @@
 import { agentsIn, poolsIn } from '../../model/observed/poolScene.ts';
-import type { Scene } from '../../model/observed/scene.ts';
-import { due } from '../../progress/due/judgePoolsDue.ts';
+import { type Scene, waitingJobs } from '../../model/observed/scene.ts';
+import { dueInPools } from '../../progress/due/judgeDue.ts';
 import type { Cases } from '../../safety/cases.ts';
 import { hopeless } from '../../safety/evictions/judgeHopeless.ts';
 import { loops, reclaim } from '../../safety/evictions/judgePoolEvictions.ts';
@@ -18,7 +18,9 @@ const { onState: _oneGangAtATime, ...gangsInPools } = gangs;
 const judgesFor = (cases: Cases): Judges => ({
   loops,
   reclaim: reclaim(cases),
-  due: due(cases),
+  due: {
+    onState: (moment) => waitingJobs(moment.scene).flatMap((job) => dueInPools(moment, job, cases)),
+  },
   hopeless,
   gangs: gangsInPools,
   pools: order(cases),

@@ -4,7 +4,7 @@ import { judgeAccumulation } from '../../model/fit/accumulated.ts';
 import { isWithinShare } from '../../model/fit/demands.ts';
 import { type Cluster, isOpen, type Job, type LivePod } from '../../model/observed/cluster.ts';
 import { readRest } from '../../model/observed/restScene.ts';
-import { judgeWaiting } from '../../progress/due/judgeWaiting.ts';
+import { dueByRank } from '../../progress/due/judgeDue.ts';
 import { PreemptionLog } from '../../safety/evictions/preemptionLog.ts';
 import { judgeReasons } from '../../safety/reports/judgeReasons.ts';
 import { judgeReservations } from '../../safety/starts/judgeReservations.ts';
@@ -48,7 +48,7 @@ export function judgeUntidy(run: Run): Judge {
       const ofQuotas = observer.judgeQuotas();
       const { cluster, isQuotaDue } = observer;
       if (isInMotion(cluster) || isQuotaDue) return false;
-      const ofWaiting = judgeWaiting(cluster, isWithinShareIn(run));
+      const ofWaiting = dueByRank(cluster, isWithinShareIn(run));
       const found = [...ofQuotas, ...ofWaiting, ...JUDGES.flatMap((judge) => judge(cluster))];
       if (found.length === 0) return true;
       // A job neither searches for victims nor reports what blocks them until its pause has ended.

@@ -18,21 +18,31 @@ import {
   ownerOf,
   type Policy,
   type Scene,
+  waitingJobs,
 } from '../../model/observed/scene.ts';
 import { SceneWatch } from '../../model/observed/sceneWatch.ts';
 import { entitlements } from '../../model/shares/entitlements.ts';
 import type { Oracle } from '../../oracles.ts';
 import { isTerminal, placeOf } from '../../podFacts.ts';
-import { due } from '../../progress/due/judgeSharingDue.ts';
+import { dueByShares } from '../../progress/due/judgeDue.ts';
+import { accumulation } from '../../progress/judgeAccumulation.ts';
 import { hopeless } from '../../safety/evictions/judgeHopeless.ts';
 import { loops } from '../../safety/evictions/judgeLoops.ts';
 import { reclaim } from '../../safety/evictions/judgeReclaim.ts';
 import { gangs } from '../../safety/starts/judgeGangs.ts';
 import { holds } from '../../safety/starts/judgeHolds.ts';
 import { viewsOf } from './decisionViews.ts';
-import { type Moment, type Past, type SharingOracle } from './oracle.ts';
+import type { Moment, Past, SharingOracle } from './oracle.ts';
 
 export type Judges = { readonly [Name in Oracle]?: SharingOracle };
+
+const due: SharingOracle = {
+  ...accumulation,
+  onState: (moment) => [
+    ...waitingJobs(moment.scene).flatMap((job) => dueByShares(moment, job)),
+    ...(accumulation.onState?.(moment) ?? []),
+  ],
+};
 
 const SHARING_JUDGES: Judges = { loops, reclaim, due, hopeless, gangs, holds };
 

@@ -3,8 +3,8 @@ import { placing } from '../../model/fit/room.ts';
 import type { LivePod } from '../../model/observed/cluster.ts';
 import { type Policy, ROOT, type Scene, type SharedJob } from '../../model/observed/scene.ts';
 import { entitlements } from '../../model/shares/entitlements.ts';
-import { due } from '../../progress/due/judgeSharingDue.ts';
-import { owedRoom } from '../../progress/due/owedRoom.ts';
+import { dueByShares } from '../../progress/due/judgeDue.ts';
+import { accumulation } from '../../progress/judgeAccumulation.ts';
 import { loops } from '../../safety/evictions/judgeLoops.ts';
 import { reclaim } from '../../safety/evictions/judgeReclaim.ts';
 import { type Decision, type Moment, type Past, SLACK_SECONDS } from './oracle.ts';
@@ -174,7 +174,7 @@ test.each<[string, Moment, string | undefined]>([
     undefined,
   ],
 ])('the reference demands %s', (_name, now, kind) => {
-  const owed = owedRoom(now, now.scene.jobs.at(-1) as SharedJob);
+  const [owed] = dueByShares(now, now.scene.jobs.at(-1) as SharedJob);
   expect(owed?.kind).toEqual(kind && expect.stringContaining(kind));
 });
 
@@ -234,7 +234,7 @@ test.each([
   const big = job('b', 4, '', { status: { gathering: hold(3 * NOW_MS) } });
   const now = moment([job('a', 1, '12'), big], {}, { evictions: [eviction(node)] });
   const change = { ...now, job: big, before: hold(2 * NOW_MS), beforeMs: 0, isAfterRestart: false };
-  expect([...(due.onHoldChange?.(change) ?? [])]).toEqual(faults);
+  expect([...(accumulation.onHoldChange?.(change) ?? [])]).toEqual(faults);
 });
 
 const ADHOC = { isAdhoc: true };
@@ -262,7 +262,7 @@ test.each<[string, Placed, Placed, Setting, boolean]>([
   const { scene } = moment([big]);
   const launches = [{ job: big, node: '1', scene: { ...scene, nowMs: 0 } }];
   const now = moment([small, big], more, { launches });
-  const kinds = [...(due.onState?.(now) ?? [])].map(({ kind }) => kind);
+  const kinds = [...(accumulation.onState?.(now) ?? [])].map(({ kind }) => kind);
   expect(kinds.includes('no room is gathered for an overtaken job')).toBe(must);
 });
 
@@ -275,7 +275,7 @@ test.each([
     const big = job('a', 4, '', { ...gang(2), finished, instances: 3 - finished });
     const single = job('b', 4, '', { places: ['1'], waitsSinceMs: NOW_MS });
     const now = moment([job('a', 1, '2', ADHOC), single, big]);
-    const kinds = [...(due.onState?.(now) ?? [])].map(({ kind }) => kind);
+    const kinds = [...(accumulation.onState?.(now) ?? [])].map(({ kind }) => kind);
     expect(kinds.includes('no room is gathered for an overtaken job')).toBe(must);
   },
 );
@@ -332,7 +332,7 @@ test.each([
     ),
   };
   expect(
-    owedRoom({ ...now, scene, entitled: entitlements(scene) }, scene.jobs.at(-1) as SharedJob)
+    dueByShares({ ...now, scene, entitled: entitlements(scene) }, scene.jobs.at(-1) as SharedJob)[0]
       ?.seconds,
   ).toBe(seconds + SLACK_SECONDS);
 });

@@ -1,8 +1,8 @@
-// Free room is used, and guarantees and shares come back in time. An overtaken job accumulates room
-// and starts by `startsBy`, and a gang tries again when its back-off ends.
+// An overtaken job accumulates room and starts by `startsBy`, and a gang tries again when its
+// back-off ends.
 
-import { faultsOn } from '../../model/fit/reference.ts';
-import { afterAdhocTasks, hasRoom, seenBy, withAccumulatedRoom } from '../../model/fit/room.ts';
+import { faultsOn } from '../model/fit/reference.ts';
+import { afterAdhocTasks, hasRoom, seenBy, withAccumulatedRoom } from '../model/fit/room.ts';
 import {
   activeTasks,
   branch,
@@ -13,22 +13,19 @@ import {
   type Scene,
   type SharedJob,
   waitingJobs,
-} from '../../model/observed/scene.ts';
-import { capacityOf, guarantee, used } from '../../model/shares/entitlements.ts';
-import { SHARED } from '../../model/shares/taskClasses.ts';
-import { ACCUMULATE_AFTER_MS, hasCause, wouldLoseItsRoom } from '../../safety/starts/judgeHolds.ts';
-import { type Moment, NOTICE_MS, type SharingOracle, START_MS } from '../../swarm/judges/oracle.ts';
-import { owedRoom } from './owedRoom.ts';
+} from '../model/observed/scene.ts';
+import { capacityOf, guarantee, used } from '../model/shares/entitlements.ts';
+import { SHARED } from '../model/shares/taskClasses.ts';
+import { ACCUMULATE_AFTER_MS, hasCause, wouldLoseItsRoom } from '../safety/starts/judgeHolds.ts';
+import { type Moment, NOTICE_MS, type SharingOracle, START_MS } from '../swarm/judges/oracle.ts';
 
 /** Time for the operator to begin accumulating. */
 const NOTICE_SECONDS = 8;
 
-export const due: SharingOracle = {
+export const accumulation: SharingOracle = {
   *onState(moment) {
     const { scene } = moment;
     for (const job of waitingJobs(scene)) {
-      const owed = owedRoom(moment, job);
-      if (owed !== undefined) yield owed;
       if (mustAccumulate(moment, job))
         yield { kind: 'no room is gathered for an overtaken job', job, seconds: NOTICE_SECONDS };
       if (accumulatesEarly(job))

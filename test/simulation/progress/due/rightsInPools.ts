@@ -1,20 +1,14 @@
-// Free room is used in every pool. A guarantee, a weighted share and a shown entitlement of a pool
-// arrive in time.
-
 import { isSilent } from '../../frameworkJobs.ts';
 import { breaksBurst } from '../../model/fit/bursts.ts';
 import { hasExempt, isKeptWithinShare, reportsKeptVictim } from '../../model/fit/essential.ts';
-import { meetsRefusedLimit, outranks } from '../../model/fit/reference.ts';
-import { afterReclaims, hasGuarantee, hasRoom, withAccumulatedRoom } from '../../model/fit/room.ts';
-import { type Agent, isWithin, type LivePod, onlyPool } from '../../model/observed/cluster.ts';
-import { agentsIn, isSplit, poolAt, usablePools } from '../../model/observed/poolScene.ts';
+import { outranks } from '../../model/fit/reference.ts';
+import { hasGuarantee } from '../../model/fit/room.ts';
+import { isWithin, type LivePod, onlyPool } from '../../model/observed/cluster.ts';
+import { poolAt } from '../../model/observed/poolScene.ts';
 import {
-  activeTasks,
   branch,
   dropping,
   hasKnownSize,
-  heldPlaces,
-  isBackingOff,
   lineage,
   nextCount,
   ownerOf,
@@ -22,37 +16,22 @@ import {
   policyBetween,
   type Scene,
   type SharedJob,
-  waitingJobs,
 } from '../../model/observed/scene.ts';
 import { entitlements, guarantee, used } from '../../model/shares/entitlements.ts';
 import { readingsOf } from '../../model/shares/readings.ts';
-import { coversInForce, findVictims, isKeptFromTier } from '../../model/shares/standings.ts';
+import { coversInForce, isKeptFromTier } from '../../model/shares/standings.ts';
 import { roomFor } from '../../model/shares/taskClasses.ts';
 import { doubtAbout, mainResource, shareOf, shownIn } from '../../model/shares/weightedShares.ts';
-import type { Cases } from '../../safety/cases.ts';
 import { poolsNamedBy, quotasIn } from '../../safety/facts/quotaRules.ts';
-import { MAX_WAIT_SECONDS } from '../../swarm/draw/platform.ts';
-import {
-  type Moment,
-  type SharingOracle,
-  SLACK_SECONDS,
-  type Suspicion,
-} from '../../swarm/judges/oracle.ts';
-import { awaitsOtherGang, unheldAgents } from './owedRoom.ts';
+import { victimsFor } from './rightsByShares.ts';
+import type { WaitingInPool } from './waiting.ts';
 
-const SECONDS = SLACK_SECONDS + MAX_WAIT_SECONDS;
-/** Fair shares come back at a rate per minute. Source: docs/concepts/sharing.md. */
-const FAIR_SHARE_SECONDS = SECONDS + 60;
-
-interface Waiting extends Moment {
-  readonly job: SharedJob;
-  readonly pool: string;
-  readonly cases: Cases;
-}
+// The tasks that a waiting job may evict in one pool. These are the rights that users expect,
+// however entitlements are computed.
 
 /** Returns whether a task may be a victim once `earlier` are gone, or undefined if nothing is owed. */
 type Right = (
-  waiting: Waiting,
+  waiting: WaitingInPool,
 ) => ((owner: SharedJob, earlier: readonly LivePod[]) => boolean) | undefined;
 
 const reclaimOf = (scene: Scene, job: SharedJob, owner: SharedJob): Policy['reclaim'] =>
@@ -76,7 +55,7 @@ const sharesGuarantee = ({ quotas }: Scene, { role }: SharedJob): boolean =>
 const byPoolGuarantee: Right = ({ scene, job, pool }) => byGuarantee(onlyPool(scene, pool), job);
 
 /** Whether the owner's tasks are all that its role has in the pool, and the job may reclaim a fair share of them. */
-const isPlainGiver = ({ scene, job, pool }: Waiting, owner: SharedJob): boolean =>
+const isPlainGiver = ({ scene, job, pool }: WaitingInPool, owner: SharedJob): boolean =>
   reclaimOf(scene, job, owner) === 'FairShare' &&
   owner.update === undefined &&
   onlyPool(scene, pool).pods.every(
@@ -134,25 +113,23 @@ const byStatus: Right = (waiting) => {
     });
 };
 
-/** The rights that users expect, however entitlements are computed. */
-const RIGHTS: { readonly [kind: string]: Right } = {
-  'does not preempt a lower rank': ({ scene, job }) =>
-    job.tier === 'production' || coversInForce(scene, job.role).length === 0
-      ? (owner) => outranks(job, owner)
-      : undefined,
-  'does not get its guarantee in a pool': byPoolGuarantee,
-  'does not get the only guarantee of the cluster': ({ scene, job }) => {
-    const inPools = poolsNamedBy(scene.quotas).flatMap((pool) => quotasIn(scene.quotas, pool));
-    return [...scene.quotas, ...inPools].filter(hasGuarantee).length === 1
-      ? byGuarantee(scene, job)
-      : undefined;
-  },
-  'waits below its weighted share of a pool': byWeight,
-  'waits below the entitlement that its Role shows': byStatus,
+const byRank: Right = ({ scene, job }) =>
+  job.tier === 'production' || coversInForce(scene, job.role).length === 0
+    ? (owner) => outranks(job, owner)
+    : undefined;
+
+const byOnlyGuarantee: Right = ({ scene, job }) => {
+  const inPools = poolsNamedBy(scene.quotas).flatMap((pool) => quotasIn(scene.quotas, pool));
+  return [...scene.quotas, ...inPools].filter(hasGuarantee).length === 1
+    ? byGuarantee(scene, job)
+    : undefined;
 };
 
 /** The status of a framework does not say why its tasks wait, so only the reference can tell. */
-const isKeptByShare = ({ scene, job, pool }: Waiting, victims: readonly LivePod[]): boolean =>
+const isKeptByShare = (
+  { scene, job, pool }: WaitingInPool,
+  victims: readonly LivePod[],
+): boolean =>
   job.framework
     ? victims.some((pod) => isKeptWithinShare(scene, job, pod, victims)) &&
       readingsOf(scene, pool).some(({ scene: part, demand }) =>
@@ -160,67 +137,27 @@ const isKeptByShare = ({ scene, job, pool }: Waiting, victims: readonly LivePod[
       )
     : reportsKeptVictim(scene, job, victims);
 
-function* expectedRoom(waiting: Waiting): Generator<Suspicion> {
-  const { scene, job, pool } = waiting;
-  const agents = agentsIn(unheldAgents(scene, job), pool);
-  // The rollout of a guest keeps the room of an old Pod, as an accumulating workload does.
-  const jobs = scene.jobs.map((other) => ({
-    ...other,
-    places: other.isGuest ? heldPlaces(other) : other.places,
-  }));
-  const fitsIn = (after: Scene): boolean =>
-    [after, ...afterReclaims(after, job)].every((each) =>
-      hasRoom(withAccumulatedRoom({ ...each, jobs }, job), job, agents),
-    );
-  if (fitsIn(scene)) {
-    yield {
-      kind: 'a job does not get free room',
-      job,
-      seconds: SECONDS,
-      detail: `in pool ${pool}`,
-    };
-    return;
-  }
-  const isRefusedOn = (agent: Agent): boolean =>
-    [scene, onlyPool(scene, pool)].some((part) => meetsRefusedLimit(part, job, agent));
-  if (agents.every(isRefusedOn)) return;
-  for (const [kind, right] of Object.entries(RIGHTS)) {
-    const mayGo = right(waiting);
-    const isShare = [byWeight, byStatus].includes(right);
-    if (isShare ? isSilent(job.framework) : !hasKnownSize(scene, job)) continue;
-    const victims =
-      mayGo &&
-      findVictims(scene, {
-        isCandidate: ({ node }) => poolAt(scene, node).name === pool,
-        mayGoTogether: (set) =>
-          !(isShare && (hasExempt(scene, set) || breaksBurst(scene, set, job))) &&
-          !isKeptByShare(waiting, set) &&
-          set.every((pod, at) => mayGo(ownerOf(scene, pod) ?? job, set.slice(0, at))),
-        hasRoom: fitsIn,
-      });
-    if (victims === undefined) continue;
-    const detail = `it fits in pool ${pool} without ${victims.map(({ name }) => name).join(', ')}`;
-    const seconds = isShare ? FAIR_SHARE_SECONDS : SECONDS;
-    yield { kind: `a job ${kind}`, job, seconds, detail };
-  }
-}
+/** Returns the search for the victims of a right. A share spares exempt tasks and bursts. */
+const victimsBy =
+  (right: Right, { isShare = false } = {}) =>
+  (work: WaitingInPool): readonly LivePod[] | undefined => {
+    const { scene, job, pool } = work;
+    const mayGo = right(work);
+    const mayEvict = isShare ? !isSilent(job.framework) : hasKnownSize(scene, job);
+    if (mayGo === undefined || !mayEvict) return undefined;
+    return victimsFor(work, {
+      isCandidate: ({ node }) => poolAt(scene, node).name === pool,
+      mayGoTogether: (set) =>
+        !(isShare && (hasExempt(scene, set) || breaksBurst(scene, set, job))) &&
+        !isKeptByShare(work, set) &&
+        set.every((pod, at) => mayGo(ownerOf(scene, pod) ?? job, set.slice(0, at))),
+    });
+  };
 
-function excuseFor(scene: Scene, job: SharedJob): string | undefined {
-  if (awaitsOtherGang(scene, job)) return 'another gang gathers';
-  return isSplit(scene, job) ? 'a gang runs in several pools' : undefined;
-}
-
-export const due = (cases: Cases): SharingOracle => ({
-  *onState(moment) {
-    const { scene } = moment;
-    for (const job of waitingJobs(scene)) {
-      const excuse = excuseFor(scene, job);
-      cases.note('room in a pool is due', excuse);
-      if (excuse || isBackingOff(scene, job)) continue;
-      const [member] = job.gang ? activeTasks(scene, job) : [];
-      for (const pool of usablePools(scene, job))
-        if (member === undefined || poolAt(scene, member.node).name === pool)
-          yield* expectedRoom({ ...moment, job, pool, cases });
-    }
-  },
-});
+export const VICTIMS_IN_POOL = {
+  byRank: victimsBy(byRank),
+  byPoolGuarantee: victimsBy(byPoolGuarantee),
+  byOnlyGuarantee: victimsBy(byOnlyGuarantee),
+  byWeight: victimsBy(byWeight, { isShare: true }),
+  byStatus: victimsBy(byStatus, { isShare: true }),
+};

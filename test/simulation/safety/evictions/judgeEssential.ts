@@ -1,11 +1,11 @@
-import { equalJson } from '../../../common/model/hash.ts';
-import { entryOf } from '../../../common/model/memo.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { asJobCommit } from '../frameworkJobs.ts';
-import { guestJobs, isLaunch, jobNameOf, recordedJobOf } from '../guests/guestJobs.ts';
-import { readRollout } from '../guests/rolloutFacts.ts';
-import { unmet } from '../model/fit/books.ts';
-import { canStart, demandOf, demandsOf, isPart, isPlainVictim } from '../model/fit/demands.ts';
+import { equalJson } from '../../../../common/model/hash.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { asJobCommit } from '../../frameworkJobs.ts';
+import { guestJobs, isLaunch, jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
+import { readRollout } from '../../guests/rolloutFacts.ts';
+import { unmet } from '../../model/fit/books.ts';
+import { canStart, demandOf, demandsOf, isPart, sparesFor } from '../../model/fit/demands.ts';
 import {
   arePeers,
   EXEMPT,
@@ -13,8 +13,8 @@ import {
   gradeOfNext,
   isExemptFromDefault,
   SPARE,
-} from '../model/fit/essential.ts';
-import { outranks, withTask } from '../model/fit/reference.ts';
+} from '../../model/fit/essential.ts';
+import { outranks, withTask } from '../../model/fit/reference.ts';
 import {
   isOpen,
   isWithin,
@@ -23,7 +23,7 @@ import {
   neededBy,
   readPod,
   waitingCount,
-} from '../model/observed/cluster.ts';
+} from '../../model/observed/cluster.ts';
 import {
   historyOf,
   isHarmed,
@@ -31,92 +31,29 @@ import {
   type Rest,
   recordOf,
   workloads,
-} from '../model/observed/restScene.ts';
+} from '../../model/observed/restScene.ts';
 import {
   dropping,
   heldPlaces,
   ownerOf,
   policyBetween,
   type Scene,
-} from '../model/observed/scene.ts';
-import { entitlements } from '../model/shares/entitlements.ts';
-import { hasPlainShares, hasRules } from '../model/shares/plainShares.ts';
-import { withExtremeFactors } from '../model/shares/usageHistory.ts';
-import { recordsOf } from '../safety/evictions/judgeStops.ts';
-import { copiesIn, namesIn } from '../safety/facts/amounts.ts';
-import { instanceOf, type PodRecord, stopIntent } from '../safety/facts/podRecord.ts';
-import type { Quota } from '../safety/facts/quotaRules.ts';
-import { pronounce, type Verdict } from '../swarm/judges/judge.ts';
-import type { Run } from '../swarm/run.ts';
-import { isPinned, withoutMissed } from './due/judgeDue.ts';
-import { owedRoom } from './due/owedRoom.ts';
+} from '../../model/observed/scene.ts';
+import { hasRules } from '../../model/shares/plainShares.ts';
+import { pronounce, type Verdict } from '../../swarm/judges/judge.ts';
+import type { Run } from '../../swarm/run.ts';
+import { copiesIn, namesIn } from '../facts/amounts.ts';
+import { instanceOf, type PodRecord, stopIntent } from '../facts/podRecord.ts';
+import type { Quota } from '../facts/quotaRules.ts';
+import { recordsOf } from './judgeStops.ts';
 
-// Judges what essential tasks are owed, and what may not be done to them.
+// Judges what may not be done to essential tasks.
 // Source: docs/concepts/preemption.md.
 
 /** A preemption whose victims still run after this time is decided again. */
 const DECISION_MS = 4000;
 /** The room of a service's Pod is held for at least this long. */
 const VACANCY_MS = 10_000;
-
-/** Returns the spare tasks of the job's peers that are at least as large, so that a share which covers one covers the job. */
-const sparesFor = (
-  rest: Rest,
-  job: Job,
-  { amounts }: Pick<Job, 'amounts'> = job,
-): readonly LivePod[] =>
-  rest.scene.pods.filter(
-    (pod) =>
-      arePeers(job, ownerOf(rest.scene, pod)) &&
-      isPlainVictim(rest, pod) &&
-      gradeOf(rest.scene, pod) === SPARE &&
-      copiesIn(pod.amounts, amounts) > 0,
-  );
-
-/** A waiting essential task gets the room of a spare task of its role and priority. */
-export const judgeEssentialDue = (rest: Rest): readonly Verdict[] =>
-  demandsOf(rest)
-    .filter(({ job, gang }) => !gang && job.mayPreempt && gradeOfNext(rest.scene, job) > SPARE)
-    .map((demand) => {
-      const spare = sparesFor(rest, demand.job).find((pod) =>
-        canStart(
-          rest,
-          withoutMissed(rest, demand),
-          dropping(rest.scene, (other) => other === pod),
-        ),
-      );
-      return {
-        subject: `${demand.name} ("${demand.job.status.pending?.summary}") fits in place of ${spare?.name}`,
-        fault: spare && 'an essential task waits behind a spare one',
-        excuse: isPinned(rest, demand) && 'a released Pod is pinned',
-      };
-    });
-
-/** A fair share comes back from spare tasks, and from essential ones whose tier is named. */
-export function judgeSharesDue(rest: Rest): readonly Verdict[] {
-  const { pods, jobs } = rest.scene;
-  const isSettled =
-    pods.every(({ state }) => state === 'running') && jobs.every(({ status }) => !status.gathering);
-  if (!isSettled || !hasPlainShares(rest)) return [];
-  const [moment, ...others] = withExtremeFactors(rest).map((scene) => ({
-    scene,
-    entitled: entitlements(scene),
-    past: { evictions: [] },
-  }));
-  return demandsOf(rest)
-    .filter(({ job, gang }) => !gang && job.mayPreempt)
-    .map(({ job }) => {
-      const { kind, detail } = (moment && owedRoom(moment, job)) ?? {};
-      return {
-        subject: `${job.name} ("${job.status.pending?.summary}"); ${detail}`,
-        fault: kind?.includes('fair share') && kind,
-        excuse:
-          kind &&
-          others.some((other) => !owedRoom(other, job)) &&
-          'past use may have changed the shares',
-      };
-    });
-}
 
 /** Returns a spare task that would have freed the same room as the victim. */
 function substituteFor(rest: Rest, taker: Job, victim: LivePod, named: readonly string[]) {
