@@ -90,10 +90,6 @@ export class StoryFramework extends PretendFramework {
     api.create(FRAMEWORKS, object, { by: 'user' });
   }
 
-  addTasks(count: number): void {
-    this.scale(this.instances + count);
-  }
-
   scale(instances: number): void {
     const metadata = this.#want(instances);
     this.#api.patch(FRAMEWORKS, metadata, 'merge', { metadata }, { by: 'user' });

@@ -17,12 +17,13 @@ import {
 import { type FakeApiServer, tolerant } from '../../support/fakeApiServer.ts';
 import { nodeOf } from '../../support/operatorWorld.ts';
 import { collectOrphans, setNodeReady } from '../fleet.ts';
-import { type FrameworkHabits } from '../frameworkJobs.ts';
+import type { FrameworkHabits } from '../frameworkJobs.ts';
 import { wasAdmitted } from '../guests/guestFacts.ts';
 import { keyOf, NAMESPACE, TOLERANT_UPDATE } from '../jobs.ts';
 import { NEVER_STOPS, type NodeDefect, type SeededKubelets } from '../kubelet.ts';
+import { sum } from '../safety/facts/amounts.ts';
 import { isReadyPod } from '../safety/facts/podRecord.ts';
-import { type Labels, readCluster, sum } from './observed/cluster.ts';
+import { type Labels, readCluster } from './observed/cluster.ts';
 
 export const TOPOLOGY = { host: 'kubernetes.io/hostname', zone: 'topology.kubernetes.io/zone' };
 export const GRACE_SECONDS = 2;

@@ -6,8 +6,9 @@ import { formatQuantity } from '../../../common/schema/quantity.ts';
 import type { Commit } from '../../support/fakeApiServer.ts';
 import { isEvicted, isGated } from '../guests/guestFacts.ts';
 import { isLost, isTerminal, placeOf } from '../podFacts.ts';
+import { type Amounts, RESOURCES } from '../safety/facts/amounts.ts';
 import type { Change } from './changes.ts';
-import { type Amounts, type Cluster, RESOURCES, waitingCount } from './observed/cluster.ts';
+import { type Cluster, recordsOf, waitingCount } from './observed/cluster.ts';
 
 // The lines of the story that the replay of one seed prints.
 
@@ -33,8 +34,6 @@ export function describeCommit({ ref, change }: Commit): readonly string[] {
     const isNews = change.previous === undefined || stateOf(change.previous as Pod) !== state;
     return isNews ? [`Pod ${pod.metadata.name} ${state}`] : [];
   }
-  const records = (job: unknown) =>
-    (job as ServiceJobObject | undefined)?.status?.preemptions ?? [];
   const [accumulated, accumulates] = [change.previous, change.object].map((job) =>
     compact((job as ServiceJobObject | undefined)?.status?.gathering ?? {}),
   );
@@ -42,9 +41,9 @@ export function describeCommit({ ref, change }: Commit): readonly string[] {
   const [had, has] = [change.previous, change.object].map((job) =>
     compact((job as ServiceJobObject | undefined)?.status?.burst ?? {}),
   );
-  return records(change.object)
+  return recordsOf(change.object)
     .filter(({ id, phase }) =>
-      records(change.previous).every((old) => old.id !== id || old.phase !== phase),
+      recordsOf(change.previous).every((old) => old.id !== id || old.phase !== phase),
     )
     .map(
       ({ preemptor, instance, phase, rule, agent, victims, moves = [], message = '' }) =>

@@ -13,9 +13,10 @@ import {
   type Scene,
   type SharedJob,
   waitingJobs,
+  weightOf,
 } from '../model/observed/scene.ts';
 import { capacityOf, guarantee, used } from '../model/shares/entitlements.ts';
-import { SHARED } from '../model/shares/taskClasses.ts';
+import { RESOURCES } from '../safety/facts/amounts.ts';
 import { ACCUMULATE_AFTER_MS, hasCause, wouldLoseItsRoom } from '../safety/starts/judgeHolds.ts';
 import { type Moment, NOTICE_MS, type SharingOracle, START_MS } from '../swarm/judges/oracle.ts';
 
@@ -57,14 +58,14 @@ function accumulatesEarly({ gang, status, waitsSinceMs }: SharedJob): boolean {
 /** Returns the dominant share of the role's branch, by weight, where it parts from the other role. */
 function shareOf(scene: Scene, role: string, other: string): number {
   const [path = ''] = branch(role, other);
-  const shares = SHARED.map((name) => used(scene, path)[name] / capacityOf(scene)[name] || 0);
-  return Math.max(...shares) / (scene.roles.get(path)?.weight ?? 1);
+  const shares = RESOURCES.map((name) => used(scene, path)[name] / capacityOf(scene)[name] || 0);
+  return Math.max(...shares) / weightOf(scene, path);
 }
 
 /** Whether the role's branch, where it parts from the other role, uses no more than it is guaranteed. */
 function isWithinGuarantee(scene: Scene, role: string, other: string): boolean {
   const [path = ''] = branch(role, other);
-  return SHARED.some((name) => used(scene, path)[name] <= (guarantee(scene, path)[name] ?? -1));
+  return RESOURCES.some((name) => used(scene, path)[name] <= (guarantee(scene, path)[name] ?? -1));
 }
 
 /** Whether `role` goes before `other`: a role within its guarantee does, or else the lower share. */

@@ -2,18 +2,12 @@ import { isSilent } from '../frameworkJobs.ts';
 import { canStart, type Demand, demandsOf, isPart } from '../model/fit/demands.ts';
 import { hasRoom, isHopeless, withoutGuarantees } from '../model/fit/room.ts';
 import { chargedScene } from '../model/observed/chargedScene.ts';
-import { type Agent, type LivePod, perResource, poolOf, sum } from '../model/observed/cluster.ts';
+import { type Agent, isActive, type LivePod, ownerOf, poolOf } from '../model/observed/cluster.ts';
 import type { Rest } from '../model/observed/restScene.ts';
-import {
-  dropping,
-  isActive,
-  ownerOf,
-  policyBetween,
-  type Scene,
-  type SharedJob,
-} from '../model/observed/scene.ts';
+import { dropping, policyBetween, type Scene, type SharedJob } from '../model/observed/scene.ts';
 import { findVictims, standingsOf, staysWithin, type View } from '../model/shares/standings.ts';
 import { viewsOf } from '../model/shares/viewsOf.ts';
+import { perResource, sum } from '../safety/facts/amounts.ts';
 import { isGuilty, type Verdict } from '../swarm/judges/judge.ts';
 import { type Protection, protectionsAgainst, reasonNotToReclaim } from './shareProtections.ts';
 

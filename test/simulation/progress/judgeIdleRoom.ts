@@ -1,7 +1,7 @@
 import { jobNameOf } from '../guests/guestJobs.ts';
 import { canStart, type Demand, demandsOf, isFor } from '../model/fit/demands.ts';
 import { fits, outranks } from '../model/fit/reference.ts';
-import { isOpen, type LivePod } from '../model/observed/cluster.ts';
+import { isOpen, type LivePod, ownerOf } from '../model/observed/cluster.ts';
 import {
   guaranteesIn,
   type Rest,
@@ -9,10 +9,10 @@ import {
   type Sampler,
   workloads,
 } from '../model/observed/restScene.ts';
-import { branch, ownerOf, policyBetween } from '../model/observed/scene.ts';
+import { branch, policyBetween } from '../model/observed/scene.ts';
 import { copies } from '../model/shares/taskClasses.ts';
 import { type PodRecord, stopIntent } from '../safety/facts/podRecord.ts';
-import { pronounce } from '../swarm/judges/judge.ts';
+import { firstExcuse, pronounce } from '../swarm/judges/judge.ts';
 import type { Run } from '../swarm/run.ts';
 
 // Room may idle for a workload until the batch tasks that ran at the beginning have ended. The
@@ -131,7 +131,7 @@ function excuseFor(rest: Rest, holder: Demand, spell: Spell): string | undefined
       ({ state, node }) => state === 'terminating' && heldNodes(rest, holder).includes(node),
     ),
   };
-  return Object.entries(excuses).find(([, applies]) => applies)?.[0];
+  return firstExcuse(excuses);
 }
 
 const beginSpell = (nowMs: number): Spell => ({

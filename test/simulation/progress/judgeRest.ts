@@ -3,7 +3,7 @@ import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { backOffEndMs } from '../frameworkJobs.ts';
 import { recordedJobOf } from '../guests/guestJobs.ts';
 import { demandsOf, isFor } from '../model/fit/demands.ts';
-import { isOpen, sum } from '../model/observed/cluster.ts';
+import { isOpen, ownerOf } from '../model/observed/cluster.ts';
 import {
   neverStarts,
   openWindows,
@@ -11,10 +11,10 @@ import {
   readRest,
   workloads,
 } from '../model/observed/restScene.ts';
-import { ownerOf } from '../model/observed/scene.ts';
 import { placeOf } from '../podFacts.ts';
 import { watchEssential } from '../safety/evictions/judgeEssential.ts';
 import { watchThirdEvictions } from '../safety/evictions/judgeThirdEvictions.ts';
+import { sum } from '../safety/facts/amounts.ts';
 import { Facts, isReady, REACTION_MS } from '../safety/facts/facts.ts';
 import { readGang } from '../safety/facts/gang.ts';
 import { isActive, type PodRecord, showsError } from '../safety/facts/podRecord.ts';

@@ -3,9 +3,9 @@ import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { CONTROLLER_REVISIONS } from '../../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { canStart, demandOf, roomFor } from '../model/fit/demands.ts';
-import { refusingBudgets } from '../model/fit/reference.ts';
+import { refusingBudgets, without } from '../model/fit/reference.ts';
 import { withoutGuarantees } from '../model/fit/room.ts';
-import { type Amounts, type Job, type LivePod, waitingCount } from '../model/observed/cluster.ts';
+import { type Job, type LivePod, ownerOf, waitingCount } from '../model/observed/cluster.ts';
 import { templateOf } from '../model/observed/observer.ts';
 import {
   historyOf,
@@ -15,8 +15,8 @@ import {
   type Rest,
   recordOf,
 } from '../model/observed/restScene.ts';
-import { activeTasks, cpus, dropping, ownerOf, type SharedJob } from '../model/observed/scene.ts';
-import { copiesIn } from '../safety/facts/amounts.ts';
+import { activeTasks, cpus, dropping, type SharedJob } from '../model/observed/scene.ts';
+import { type Amounts, copiesIn } from '../safety/facts/amounts.ts';
 import { borrowedBy, instanceOf, type PodRecord } from '../safety/facts/podRecord.ts';
 import { PROGRESS_DEADLINE_MS } from '../swarm/breakNextTemplate.ts';
 import type { Verdict } from '../swarm/judges/judge.ts';
@@ -62,7 +62,7 @@ export function outdatedTasks({ facts, scene }: Rest, job: SharedJob): readonly 
 /** Returns the old Pods in whose room the next Pod of a rollout would fit. No guarantee keeps it from that room. */
 export const replaceable = (rest: Rest, job: SharedJob): readonly LivePod[] =>
   outdatedTasks(rest, job).filter((old) => {
-    const [demand, scene] = [demandOf(rest.scene, job), dropping(rest.scene, (pod) => pod === old)];
+    const [demand, scene] = [demandOf(rest.scene, job), without(rest.scene, [old])];
     return (
       canStart(rest, demand, scene) ||
       (copiesIn(old.amounts, job.amounts) >= 1 &&

@@ -5,23 +5,24 @@ import { burstOf, endsBurst, passesBursts } from '../model/fit/bursts.ts';
 import { canStart, type Demand } from '../model/fit/demands.ts';
 import { ESSENTIAL, gradeOf, hasExempt } from '../model/fit/essential.ts';
 import { isPinned, missedNodes } from '../model/fit/nominations.ts';
-import { meetsRefusedLimit, refusingBudgets } from '../model/fit/reference.ts';
+import { meetsRefusedLimit, refusingBudgets, without } from '../model/fit/reference.ts';
 import { hasRoom } from '../model/fit/room.ts';
-import { type Agent, isWithin, type LivePod, matches } from '../model/observed/cluster.ts';
+import { type Agent, type LivePod, matches, ownerOf } from '../model/observed/cluster.ts';
 import { type Rest, recordOf } from '../model/observed/restScene.ts';
 import {
   activeTasks,
   branch,
-  dropping,
   leafOf,
   nextCount,
-  ownerOf,
   policyBetween,
   quorum,
   type Scene,
   type SharedJob,
 } from '../model/observed/scene.ts';
+import { combinations } from '../model/shares/combinations.ts';
 import { exceeds, staysWithin, type View } from '../model/shares/standings.ts';
+import { isWithin } from '../safety/facts/amounts.ts';
+import { firstExcuse } from '../swarm/judges/judge.ts';
 import { outdatedTasks, replaceable } from './judgeServices.ts';
 
 // All that may keep a role below its fair share. Each protection is as narrow as its rule.
@@ -75,7 +76,7 @@ export function reasonNotToReclaim(rest: Rest, demand: Demand): string | undefin
         ({ name, gang, status }) => name !== job.name && gang && status.gathering,
       ),
   };
-  return Object.entries(reasons).find(([, applies]) => applies)?.[0];
+  return firstExcuse(reasons);
 }
 
 /**
@@ -141,16 +142,13 @@ function choicesOfExtraPods(rest: Rest, taker: SharedJob): readonly (readonly Li
     const minRunMs = 1000 * policyBetween(scene, taker.role, owner.role).minRunSeconds;
     return old.length > 0 && !old.includes(pod) && facts.nowMs - startMs < minRunMs + RECLAIM_MS;
   });
-  return [...Map.groupBy(extra, ({ task }) => task?.role).values()].reduce<LivePod[][]>(
-    (choices, pods) => choices.flatMap((chosen) => pods.map((pod) => [...chosen, pod])),
-    [[]],
-  );
+  return combinations([...Map.groupBy(extra, ({ task }) => task?.role).values()]);
 }
 
 /** A role does not pay for its extra Pod with an essential task that the share covers. */
 function standsForExtraPod(view: View, extra: readonly LivePod[], pod: LivePod): boolean {
   if (extra.includes(pod) || gradeOf(view.scene, pod) !== ESSENTIAL) return extra.includes(pod);
-  const scene = dropping(view.scene, (other) => extra.includes(other));
+  const scene = without(view.scene, extra);
   const hasExtraPod = extra.some(({ task }) => task?.role === pod.task?.role);
   return hasExtraPod && !exceeds({ ...view, scene }, pod, 'entitled', 'must');
 }

@@ -10,7 +10,7 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import { refusingBudgets } from '../model/fit/reference.ts';
 import { recordOf } from '../model/observed/restScene.ts';
-import { pronounce } from '../swarm/judges/judge.ts';
+import { firstExcuse, pronounce } from '../swarm/judges/judge.ts';
 import type { JudgeOf } from '../swarm/run.ts';
 import { isReady, REACTION_MS } from './facts/facts.ts';
 import { instanceOf, isActive, type PodRecord, stopIntent } from './facts/podRecord.ts';
@@ -98,7 +98,7 @@ const judgeProtectedRollouts: JudgeOf = (run) => {
           taker &&
           own.filter(isActive).length < old.length &&
           'a protected Deployment loses its room in a rollout',
-        excuse: Object.entries(excuses).find(([, applies]) => applies)?.[0],
+        excuse: firstExcuse(excuses),
       });
     },
   };

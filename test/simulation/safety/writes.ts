@@ -18,7 +18,7 @@ import { isDeselected } from '../model/observed/perAgent.ts';
 import { cronTargetOf, type Oracle } from '../oracles.ts';
 import { slotOf } from '../podFacts.ts';
 import { leavesRoom } from '../progress/leftovers.ts';
-import { pronounce } from '../swarm/judges/judge.ts';
+import { firstExcuse, pronounce } from '../swarm/judges/judge.ts';
 import type { JudgeOf, Run } from '../swarm/run.ts';
 import { type Amounts, isWithin, namesIn, readRequests } from './facts/amounts.ts';
 import { revisionOf } from './facts/demand.ts';
@@ -132,7 +132,7 @@ function excuseOf(facts: Facts, record: PodRecord): string | undefined {
       ...facts.nodeVersions(node, createdMs - facts.lagMs),
     ].every(isOpen),
   };
-  return Object.entries(excuses).find(([, applies]) => applies)?.[0];
+  return firstExcuse(excuses);
 }
 
 /** The operator writes to no foreign Pod, and stops no running Pod without a cause. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
+import { recordsOf } from '../model/observed/cluster.ts';
 import { objectOf } from '../model/observed/restScene.ts';
-import { recordsOf } from '../safety/evictions/judgeStops.ts';
 import { act } from './events.ts';
 import { Run } from './run.ts';
 import type { Event } from './story.ts';

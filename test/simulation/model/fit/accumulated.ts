@@ -1,12 +1,11 @@
+import { isWithin, perResource, RESOURCES } from '../../safety/facts/amounts.ts';
 import type { Finding } from '../finding.ts';
 import {
   type Cluster,
+  isActive,
   isOpen,
-  isWithin,
   type Job,
   type LivePod,
-  perResource,
-  RESOURCES,
   waitingCount,
 } from '../observed/cluster.ts';
 import { consumed, freeOn } from './books.ts';
@@ -36,10 +35,7 @@ const preemptsOn = ({ pods }: Cluster, job: Job): readonly Place[] =>
     .filter(isOpen)
     .filter(({ instance }) =>
       pods.every(
-        (pod) =>
-          pod.task?.job !== job.name ||
-          pod.instance !== instance ||
-          (pod.state !== 'starting' && pod.state !== 'running'),
+        (pod) => pod.task?.job !== job.name || pod.instance !== instance || !isActive(pod),
       ),
     )
     .map(({ agent, victims }) => ({

@@ -1,14 +1,12 @@
+import { isWithin, type Resource, sum } from '../../safety/facts/amounts.ts';
 import { childrenOf } from '../../safety/facts/quotaRules.ts';
 import {
   type Agent,
   type Cluster,
-  isWithin,
   type LivePod,
   onlyPool,
   type Pool,
   poolOf,
-  type Resource,
-  sum,
 } from '../observed/cluster.ts';
 
 // The reference's sums. Each is counted again from the Pods whenever it is needed.

@@ -4,7 +4,7 @@ import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { onlyReclaims } from '../../frameworkJobs.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
-import { copiesIn, readAmounts } from '../../safety/facts/amounts.ts';
+import { copiesIn, perResource, RESOURCES, readAmounts } from '../../safety/facts/amounts.ts';
 import { appOf, GangController } from '../../training/story/gangController.ts';
 import { RACK } from '../../training/story/gangPlan.ts';
 import { chargedScene } from '../observed/chargedScene.ts';
@@ -14,18 +14,15 @@ import {
   type Job,
   type LivePod,
   matches,
-  perResource,
+  ownerOf,
   poolOf,
-  RESOURCES,
   waitingCount,
 } from '../observed/cluster.ts';
 import { forBorrowers, type Rest, workloads } from '../observed/restScene.ts';
 import { retryWaitOf } from '../observed/retries.ts';
 import {
   activeTasks,
-  dropping,
   nextCount,
-  ownerOf,
   type Scene,
   type SharedJob,
   waitingJobs,
@@ -44,7 +41,7 @@ import {
   reportsKeptVictim,
   SPARE,
 } from './essential.ts';
-import { fits, meetsRefusedLimit, outranks, withTask } from './reference.ts';
+import { fits, meetsRefusedLimit, outranks, without, withTask } from './reference.ts';
 import { afterReclaims, seenBy } from './room.ts';
 
 /** The tasks that a job or gang must start together. */
@@ -232,7 +229,7 @@ export function plainVictimsFor(rest: Rest, demand: Demand, scene = rest.scene) 
       !isKept([...victims, pod])
     )
       victims.push(pod);
-  const after = dropping(scene, (pod) => victims.includes(pod));
+  const after = without(scene, victims);
   return tier === 'production' &&
     mayPreempt &&
     !onlyReclaims(framework) &&

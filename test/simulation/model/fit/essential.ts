@@ -1,13 +1,18 @@
 import { copiesIn } from '../../safety/facts/amounts.ts';
-import { type Cluster, type Job, type Labels, type LivePod, matches } from '../observed/cluster.ts';
+import {
+  type Cluster,
+  isActive,
+  type Job,
+  type Labels,
+  type LivePod,
+  matches,
+  ownerOf,
+} from '../observed/cluster.ts';
 
 // The judges' own reading of docs/concepts/preemption.md.
 
 /** The grades of tasks. No fair share takes an exempt one. */
 export const [SPARE, ESSENTIAL, EXEMPT] = [0, 1, 2];
-
-const isLive = ({ state }: LivePod): boolean => state === 'starting' || state === 'running';
-const jobOf = ({ jobs }: Cluster, { task }: LivePod) => jobs.find(({ name }) => name === task?.job);
 
 /** Returns the grade of one task beside `others`. */
 function gradeBeside(
@@ -42,7 +47,7 @@ function gradeBeside(
 /** Returns the newest Pod of each rollout in the role that has all the Pods it needs, unless it is production. */
 export const extraPodsIn = (cluster: Cluster, role: string | undefined): readonly LivePod[] =>
   cluster.jobs.flatMap((job) => {
-    const live = cluster.pods.filter((pod) => pod.task?.job === job.name && isLive(pod));
+    const live = cluster.pods.filter((pod) => pod.task?.job === job.name && isActive(pod));
     const newest = live.findLast(({ state }) => state === 'starting') ?? live.at(-1);
     const hasAll = live.length === job.needed && live.length > 1;
     const isRolling = job.role === role && (job.rollout ?? job.update);
@@ -58,25 +63,26 @@ export function extraPodsPaidBy(cluster: Cluster, pod: LivePod): readonly LivePo
 /** Returns the grade of a task once the tasks `gone` have left. Only a real, ready Pod stands for another such Pod. */
 export function gradeOf(cluster: Cluster, pod: LivePod, gone: readonly LivePod[] = []): number {
   const standsIn = (other: LivePod) =>
-    isLive(other) &&
+    isActive(other) &&
     (!pod.uid || (other.uid && (pod.state !== 'running' || other.state === 'running')));
   const others = cluster.pods.filter(
     (other) => other !== pod && !gone.includes(other) && standsIn(other),
   );
-  return gradeBeside(cluster, jobOf(cluster, pod), pod, others);
+  return gradeBeside(cluster, ownerOf(cluster, pod), pod, others);
 }
 
 /** Grades all tasks together: of those that can stand for each other, the first ones are needed. */
 export const gradesOf = (cluster: Cluster, pods: readonly LivePod[]): readonly number[] =>
-  pods.map((pod, at) => gradeBeside(cluster, jobOf(cluster, pod), pod, pods.slice(0, at)));
+  pods.map((pod, at) => gradeBeside(cluster, ownerOf(cluster, pod), pod, pods.slice(0, at)));
 
 /** Returns the grade of the job's next task while it waits. */
 export const gradeOfNext = (cluster: Cluster, job: Job): number =>
-  job.needed ? gradeBeside(cluster, job, job, cluster.pods.filter(isLive)) : SPARE;
+  job.needed ? gradeBeside(cluster, job, job, cluster.pods.filter(isActive)) : SPARE;
 
 /** Whether a rank that nobody chose leaves the task alone. Of Mezzo's own jobs, it spares only what a budget needs. */
 export const isExemptFromDefault = (cluster: Cluster, pod: LivePod, gone?: readonly LivePod[]) =>
-  gradeOf(jobOf(cluster, pod)?.isGuest ? cluster : { ...cluster, jobs: [] }, pod, gone) === EXEMPT;
+  gradeOf(ownerOf(cluster, pod)?.isGuest ? cluster : { ...cluster, jobs: [] }, pod, gone) ===
+  EXEMPT;
 
 /** Whether the job's tier takes the task only if that exceeds the fair share of its role. */
 export function isKeptWithinShare(
@@ -85,7 +91,7 @@ export function isKeptWithinShare(
   pod: LivePod,
   gone?: readonly LivePod[],
 ): boolean {
-  const owner = jobOf(cluster, pod);
+  const owner = ownerOf(cluster, pod);
   if (job.tier !== 'production' || !owner?.isGuest || owner.role === job.role) return false;
   const least = owner.isUnnamed ? ESSENTIAL : EXEMPT;
   return owner.tier === 'preemptible' && gradeOf(cluster, pod, gone) >= least;
@@ -121,7 +127,7 @@ export const displaces = (
   pod: LivePod,
   victims: readonly LivePod[] = [],
 ): boolean =>
-  arePeers(job, jobOf(cluster, pod)) &&
+  arePeers(job, ownerOf(cluster, pod)) &&
   gradeOfNext(cluster, job) > SPARE &&
   gradeOf(cluster, pod, victims) === SPARE;
 
@@ -140,8 +146,8 @@ export const growsInto = (
       (job.update || job.rollout) && task?.job === job.name ? [amounts] : [],
     ),
   ].some((old) => copiesIn(old, job.amounts) < 1) &&
-  isLive(pod) &&
-  arePeers(job, jobOf(cluster, pod)) &&
+  isActive(pod) &&
+  arePeers(job, ownerOf(cluster, pod)) &&
   gradeOf(cluster, pod, victims) === SPARE;
 
 /**

@@ -1,18 +1,22 @@
 import { onlyReclaims } from '../../frameworkJobs.ts';
+import {
+  isWithin,
+  perResource,
+  RESOURCES,
+  type Resource,
+  sum,
+} from '../../safety/facts/amounts.ts';
 import { childrenOf, poolsNamedBy } from '../../safety/facts/quotaRules.ts';
 import {
   type Agent,
   type Cluster,
-  isWithin,
+  isActive,
   type Job,
   type LivePod,
   matches,
   onlyPool,
-  perResource,
+  ownerOf,
   poolOf,
-  RESOURCES,
-  type Resource,
-  sum,
   type Term,
 } from '../observed/cluster.ts';
 import { consumed, freeOn, heldByJob, heldByTier, spareBeside, unmet } from './books.ts';
@@ -335,9 +339,7 @@ export const ranksAbove = (
   job: Job,
   pod: LivePod,
   victims?: readonly LivePod[],
-): boolean =>
-  outranks(job, cluster.jobs.find(({ name }) => name === pod.task?.job) ?? job) ||
-  displaces(cluster, job, pod, victims);
+): boolean => outranks(job, ownerOf(cluster, pod) ?? job) || displaces(cluster, job, pod, victims);
 
 /** Whether the job may evict the task without reclaim: by its rank, or for a larger successor. */
 export const mayDisplace = (
@@ -353,8 +355,7 @@ export function mayBeVictim(
   pod: LivePod,
   victims?: readonly LivePod[],
 ): boolean {
-  const isActive = pod.state === 'starting' || pod.state === 'running';
-  return job.mayPreempt && isActive && ranksAbove(cluster, job, pod, victims);
+  return job.mayPreempt && isActive(pod) && ranksAbove(cluster, job, pod, victims);
 }
 
 /**

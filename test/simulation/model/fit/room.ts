@@ -1,15 +1,13 @@
 import { isSilent } from '../../frameworkJobs.ts';
-import { namesIn } from '../../safety/facts/amounts.ts';
+import { isWithin, namesIn, perResource, sum } from '../../safety/facts/amounts.ts';
 import type { Quota } from '../../safety/facts/quotaRules.ts';
 import {
   type Agent,
   type Cluster,
-  isWithin,
   type Labels,
   matches,
-  perResource,
+  ownerOf,
   poolOf,
-  sum,
   waitingCount,
 } from '../observed/cluster.ts';
 import {
@@ -17,7 +15,6 @@ import {
   branch,
   dropping,
   nextCount,
-  ownerOf,
   policyBetween,
   quorum,
   type Scene,
@@ -25,7 +22,7 @@ import {
 } from '../observed/scene.ts';
 import { freeOn } from './books.ts';
 import { burstOf, isFollowing } from './bursts.ts';
-import { fits, outranks, withTask } from './reference.ts';
+import { fits, outranks, without, withTask } from './reference.ts';
 
 // Extends the untidy scenario's answer to "does a task fit?" to lent guarantees and to gangs.
 
@@ -86,7 +83,7 @@ export function afterReclaims(scene: Scene, job: SharedJob): readonly Scene[] {
     const pool = poolOf(scene.agents.find(({ name }) => name === pod.node)).name;
     return lenders.some(({ role, pools }) => pools?.[pool] && mayBorrow(scene, owner, role));
   });
-  return borrowers.length > 0 ? [dropping(scene, (pod) => borrowers.includes(pod))] : [];
+  return borrowers.length > 0 ? [without(scene, borrowers)] : [];
 }
 
 /** Returns the gang's domains on these agents: the pool, and the value of its topology key. */

@@ -32,7 +32,13 @@ import {
 import { guestJobs, instanceOf, jobNameOf, rolloutNodesOf } from '../../guests/guestJobs.ts';
 import { type RolloutFacts, readRollout } from '../../guests/rolloutFacts.ts';
 import { isLost, isMezzo, isTerminal, placeOf, roleOf } from '../../podFacts.ts';
-import { readAmounts } from '../../safety/facts/amounts.ts';
+import {
+  type Amounts,
+  perResource,
+  type Resource,
+  readAmounts,
+  sum,
+} from '../../safety/facts/amounts.ts';
 import {
   DEFAULT_POOL,
   type NodePool,
@@ -45,10 +51,6 @@ import type { BudgetObject } from '../disruptionController.ts';
 // The cluster as the reference sees it. It is read from specs, Nodes and Pods. The operator's
 // statuses are included only as claims, which the judges check.
 
-export const RESOURCES = ['cpus', 'mem', 'gpus'] as const;
-export type Resource = (typeof RESOURCES)[number];
-/** Milli-CPUs, bytes and the product's unit of GPUs. An absent amount is 0, or no limit. */
-export type Amounts = { readonly [Name in Resource]?: number };
 export type Labels = { readonly [name: string]: string };
 type JobStatus = NonNullable<ServiceJobObject['status']>;
 export type PreemptionRecord = NonNullable<JobStatus['preemptions']>[number];
@@ -200,18 +202,6 @@ export interface Cluster {
 export const matches = (selector: Labels, labels: Labels): boolean =>
   Object.entries(selector).every(([name, value]) => labels[name] === value);
 
-export const isWithin = (role: string, ancestor: string): boolean =>
-  role === ancestor || role.startsWith(`${ancestor}/`);
-
-export const sum = <T>(items: readonly T[], amount: (item: T) => number | undefined): number =>
-  items.reduce((total, item) => total + (amount(item) ?? 0), 0);
-
-export const perResource = (amount: (name: Resource) => number): Required<Amounts> => ({
-  cpus: amount('cpus'),
-  mem: amount('mem'),
-  gpus: amount('gpus'),
-});
-
 export const poolOf = (agent: Agent | undefined): NodePool => agent?.pool ?? DEFAULT_POOL;
 
 /** Returns one pool as a cluster of its own, with the quotas of that pool. */
@@ -222,14 +212,23 @@ export function onlyPool<Whole extends Cluster>(cluster: Whole, pool: string): W
   return { ...cluster, agents, pods, unplaced, quotas: quotasIn(cluster.quotas, pool) };
 }
 
+export const isActive = ({ state }: LivePod): boolean =>
+  state === 'starting' || state === 'running';
+
+export const ownerOf = <Owner extends Job>(
+  { jobs }: { readonly jobs: readonly Owner[] },
+  { task }: LivePod,
+): Owner | undefined => jobs.find(({ name }) => name === task?.job);
+
 /** Counts the instances without a Pod. A terminating task occupies its instance; a guest does not. */
 export const waitingCount = ({ pods }: Cluster, job: Job): number =>
   job.instances -
   pods.filter(
-    (pod) =>
-      pod.task?.job === job.name &&
-      (job.isGuest ? pod.state === 'starting' || pod.state === 'running' : pod.state !== 'lost'),
+    (pod) => pod.task?.job === job.name && (job.isGuest ? isActive(pod) : pod.state !== 'lost'),
   ).length;
+
+export const recordsOf = (workload: unknown): readonly PreemptionRecord[] =>
+  (workload as ServiceJobObject | undefined)?.status?.preemptions ?? [];
 
 export const isOpen = ({ phase }: PreemptionRecord): boolean =>
   phase !== 'Completed' && phase !== 'Abandoned';

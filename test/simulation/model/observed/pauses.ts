@@ -1,15 +1,11 @@
-import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { FakeApiServer } from '../../../support/fakeApiServer.ts';
 import { recordedJobOf } from '../../guests/guestJobs.ts';
-import { isOpen, type PreemptionRecord } from './cluster.ts';
+import { isOpen, type PreemptionRecord, recordsOf } from './cluster.ts';
 
 // Source: docs/concepts/preemption.md.
 const FREE_ATTEMPTS = 3;
 const FIRST_PAUSE_MS = 30_000;
 const MAX_PAUSE_MS = 600_000;
-
-const recordsOf = (object: unknown): readonly PreemptionRecord[] =>
-  (object as ServiceJobObject | undefined)?.status?.preemptions ?? [];
 
 /** Counts the abandoned preemptions of each instance, and computes when its job may try again. */
 export class Pauses {

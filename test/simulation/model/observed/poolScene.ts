@@ -1,9 +1,10 @@
+import { isWithin, perResource, sum } from '../../safety/facts/amounts.ts';
 import type { NodePool } from '../../safety/facts/nodePools.ts';
 import { quotasIn } from '../../safety/facts/quotaRules.ts';
 import { nodeFaults } from '../fit/reference.ts';
 import { domainOf } from '../fit/room.ts';
-import { copies, sized } from '../shares/taskClasses.ts';
-import { type Agent, isWithin, type LivePod, poolOf, sum } from './cluster.ts';
+import { copies } from '../shares/taskClasses.ts';
+import { type Agent, type LivePod, poolOf } from './cluster.ts';
 import { quorum, type Scene, type SharedJob } from './scene.ts';
 
 // The pools of a scene, and which of them a job can use.
@@ -29,7 +30,7 @@ const placesOnAgent = (agent: Agent, job: SharedJob): number =>
     ? 0
     : copies(
         job.amounts,
-        sized((name) => agent.allocatable[name] ?? 0),
+        perResource((name) => agent.allocatable[name] ?? 0),
       );
 
 /** Counts the tasks of a job that would fit on the agents if they were empty. A gang uses one domain. */

@@ -1,5 +1,12 @@
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import {
+  type Amounts,
+  isWithin,
+  RESOURCES,
+  type Resource,
+  sum,
+} from '../../safety/facts/amounts.ts';
+import {
   isRefused,
   poolsNamedBy,
   type Quota,
@@ -7,17 +14,7 @@ import {
   readQuota,
 } from '../../safety/facts/quotaRules.ts';
 import { consumed, heldByTier } from '../fit/books.ts';
-import {
-  type Amounts,
-  type Cluster,
-  isOpen,
-  isWithin,
-  onlyPool,
-  RESOURCES,
-  type Resource,
-  sum,
-  waitingCount,
-} from './cluster.ts';
+import { type Cluster, isOpen, onlyPool, waitingCount } from './cluster.ts';
 
 // Decides from the specs which Quotas are in effect, by the rules of `safety/facts/quotaRules.ts`.
 

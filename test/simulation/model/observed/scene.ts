@@ -2,15 +2,8 @@ import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { AdhocJobObject, RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { isSilent } from '../../frameworkJobs.ts';
-import {
-  type Amounts,
-  type Cluster,
-  isOpen,
-  isWithin,
-  type Job,
-  type LivePod,
-  waitingCount,
-} from './cluster.ts';
+import { type Amounts, isWithin } from '../../safety/facts/amounts.ts';
+import { type Cluster, isActive, isOpen, type Job, type LivePod, waitingCount } from './cluster.ts';
 
 // The cluster of the untidy scenario, with the fields that concern sharing.
 
@@ -67,14 +60,8 @@ export const hasFinished = (pod: Pod): boolean =>
 
 export const cpus = ({ amounts }: { readonly amounts: Amounts }): number => amounts.cpus ?? 0;
 
-export const isActive = ({ state }: LivePod): boolean =>
-  state === 'starting' || state === 'running';
-
 export const activeTasks = ({ pods }: Cluster, job: Job): readonly LivePod[] =>
   pods.filter((pod) => pod.task?.job === job.name && isActive(pod));
-
-export const ownerOf = ({ jobs }: Scene, pod: LivePod): SharedJob | undefined =>
-  jobs.find(({ name }) => name === pod.task?.job);
 
 export const ageSeconds = ({ nowMs, createdMs }: Scene, pod: LivePod): number =>
   (nowMs - (createdMs.get(pod.name) ?? nowMs)) / 1000;
@@ -123,6 +110,8 @@ export const dropping = (scene: Scene, isGone: (pod: LivePod) => boolean): Scene
   ...scene,
   pods: scene.pods.filter((pod) => !isGone(pod)),
 });
+
+export const weightOf = ({ roles }: Scene, path: string): number => roles.get(path)?.weight ?? 1;
 
 /** A role's own jobs compete with its children as one more child, which has this path. */
 export const leafOf = (role: string): string => `${role}/.`;

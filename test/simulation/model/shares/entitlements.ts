@@ -1,10 +1,9 @@
+import { isWithin, perResource, RESOURCES, sum } from '../../safety/facts/amounts.ts';
 import { isHopeless } from '../fit/room.ts';
-import { isWithin, type LivePod, sum } from '../observed/cluster.ts';
+import { isActive, type LivePod, ownerOf } from '../observed/cluster.ts';
 import {
-  isActive,
   isBackingOff,
   leafOf,
-  ownerOf,
   quorum,
   ROOT,
   type Scene,
@@ -17,9 +16,7 @@ import {
   countOf,
   fill,
   merged,
-  SHARED,
   type Size,
-  sized,
   type TaskClass,
   totalOf,
 } from './taskClasses.ts';
@@ -79,7 +76,7 @@ interface Subtree {
 type Bounds = ReadonlyMap<string, Bound>;
 
 const sizeOf = (pods: readonly LivePod[]): Size =>
-  sized((name) => sum(pods, ({ amounts }) => amounts[name]));
+  perResource((name) => sum(pods, ({ amounts }) => amounts[name]));
 
 /** Returns the size of the tasks below a path that are not being stopped. */
 export const used = ({ pods }: Scene, path: string): Size =>
@@ -94,7 +91,7 @@ export const accepted = ({ quotas }: Pick<Scene, 'quotas'>) =>
 
 /** A cordoned agent counts with its tasks. */
 export const capacityOf = ({ agents, pods }: Scene): Size =>
-  sized((name) =>
+  perResource((name) =>
     sum(agents, (agent) =>
       agent.isCordoned
         ? sum(pods, ({ node, amounts }) => (node === agent.name ? amounts[name] : 0))
@@ -150,7 +147,7 @@ function ownSubtree(scene: Scene, role: string, wanted: Demand): Subtree {
     sum(tiers, ([tier, inTier]) =>
       Math.min(totalOf(inTier)[name], ...limitsOf(tier).map((limit) => limit[name] ?? Infinity)),
     );
-  const demand = sized((name) => Math.max(production[name], allowed(name)));
+  const demand = perResource((name) => Math.max(production[name], allowed(name)));
   const own = { path: leafOf(role), weight: 1, guarantee: {}, children: [] };
   return { ...own, production, floor: production, demand, classes };
 }
@@ -162,14 +159,16 @@ function subtreeOf(scene: Scene, path: string, wanted: Demand): Subtree {
     .map((role) => subtreeOf(scene, role, wanted))
     .concat(ownSubtree(scene, path, wanted));
   const total = (field: 'production' | 'floor' | 'demand'): Size =>
-    sized((name) => sum(children, (child) => child[field][name]));
+    perResource((name) => sum(children, (child) => child[field][name]));
   const { limits = {}, guarantees = {} } = accepted(scene).find(({ role }) => role === path) ?? {};
   const reserved = wanted.reservedFor?.(path);
-  const production = sized((name) => Math.max(total('production')[name], reserved?.[name] ?? 0));
-  const demand = sized((name) =>
+  const production = perResource((name) =>
+    Math.max(total('production')[name], reserved?.[name] ?? 0),
+  );
+  const demand = perResource((name) =>
     Math.max(production[name], Math.min(total('demand')[name], limits[name] ?? Infinity)),
   );
-  const floor = sized((name) =>
+  const floor = perResource((name) =>
     Math.min(demand[name], Math.max(production[name], guarantees[name] ?? 0, total('floor')[name])),
   );
   const weight = scene.roles.get(path)?.weight ?? 1;
@@ -199,14 +198,14 @@ function raise(
   let level = fits(TOP_LEVEL) ? TOP_LEVEL : 0;
   for (let step = (TOP_LEVEL - level) / 2; level + step > level && step > 1e-15; step /= 2)
     if (fits(level + step)) level += step;
-  return new Map(rows.map((row) => [row.subtree, sized((name) => at(row, name, level))]));
+  return new Map(rows.map((row) => [row.subtree, perResource((name) => at(row, name, level))]));
 }
 
 /** Divides the named resources of a budget in the four steps of the documentation. */
 function divide(budget: Bound, subtrees: readonly Subtree[], capacity?: Size): readonly Bound[] {
-  const names = SHARED.filter((name) => budget[name] !== undefined);
+  const names = RESOURCES.filter((name) => budget[name] !== undefined);
   let parts: ReadonlyMap<Subtree, Size> = new Map(
-    subtrees.map((subtree) => [subtree, sized(() => 0)]),
+    subtrees.map((subtree) => [subtree, perResource(() => 0)]),
   );
   const raiseEach = (growth: Growth): void => {
     for (const name of names) parts = raise(parts, budget, [name], growth);
@@ -218,9 +217,9 @@ function divide(budget: Bound, subtrees: readonly Subtree[], capacity?: Size): r
     parts = raise(parts, budget, names, ({ demand, weight }) => {
       const share = Math.max(...names.map((name) => demand[name] / (capacity?.[name] ?? 0) || 0));
       const speed = isFirst || demand.gpus === 0 ? weight : 0;
-      return { rate: sized((name) => (demand[name] * speed) / share || 0), upTo: demand };
+      return { rate: perResource((name) => (demand[name] * speed) / share || 0), upTo: demand };
     });
-  raiseEach(({ demand, weight }) => ({ rate: sized(() => weight), upTo: demand }));
+  raiseEach(({ demand, weight }) => ({ rate: perResource(() => weight), upTo: demand }));
   return [...parts.values()].map((part) =>
     Object.fromEntries(names.map((name) => [name, Math.floor(part[name] + 1e-3)])),
   );
@@ -246,7 +245,7 @@ function handDown(
 
 const combine = (bound: Bound, other: Bound, pick: (...amounts: number[]) => number): Bound =>
   Object.fromEntries(
-    SHARED.flatMap((name) => {
+    RESOURCES.flatMap((name) => {
       const amounts = [bound[name], other[name]].filter((amount) => amount !== undefined);
       return amounts.length === 0 ? [] : [[name, pick(...amounts)]];
     }),
@@ -266,7 +265,7 @@ function inWholeTasks(
 ): Bounds {
   const widened = new Map(bounds);
   const filled = ({ path, classes }: Subtree, bound = widened.get(path) ?? {}): Size =>
-    sized((name) =>
+    perResource((name) =>
       Math.min(bound[name] ?? 0, totalOf(fill(completed(path, bound), classes))[name]),
     );
   const visit = (branch: Subtree): void => {
@@ -275,7 +274,7 @@ function inWholeTasks(
     const [leaves, whole] = [leavesOf(branch), bounds.get(branch.path) ?? {}];
     for (const leaf of leaves) {
       const own = widened.get(leaf.path) ?? {};
-      const offered = sized((name) => {
+      const offered = perResource((name) => {
         const rest = (whole[name] ?? 0) - sum(leaves, (other) => filled(other)[name]);
         const unit = Math.max(
           0,
@@ -285,7 +284,7 @@ function inWholeTasks(
       });
       const atLeast = (size: Size): Bound =>
         Object.fromEntries(
-          SHARED.flatMap((name) =>
+          RESOURCES.flatMap((name) =>
             name in own ? [[name, Math.max(own[name] ?? 0, size[name])]] : [],
           ),
         );
@@ -349,7 +348,7 @@ function unmetIn(scene: Scene, subtree: Subtree, name: keyof Size) {
 export function usableIn(scene: Scene, wanted = demandIn(scene)): Size {
   const [root, { capacity }] = [subtreeOf(scene, ROOT, wanted), wanted];
   const isFair = [...scene.roles.values()].some(({ policy }) => policy.reclaim === 'FairShare');
-  return sized((name) => {
+  return perResource((name) => {
     const unlent = isFair ? unmetIn(scene, root, name).unlent : 0;
     return Math.max(capacity[name] - unlent, Math.min(capacity[name], root.floor[name]));
   });
@@ -374,14 +373,14 @@ function compute(scene: Scene, wanted: Demand): Omit<Entitlements, 'despiteTiers
         budget,
         subtrees.map((subtree) => ({
           ...subtree,
-          demand: sized((name) => (subtree.demand[name] > 0 ? capacity[name] : 0)),
+          demand: perResource((name) => (subtree.demand[name] > 0 ? capacity[name] : 0)),
         })),
       ),
     ).map(([path, part]) => [path, combine(part, entitled.get(path) ?? {}, Math.min)]),
   );
   const ofBranch = { guaranteed, base, entitled };
   const withAmpleGpus = (path: string, bound: Bound): Bound =>
-    SHARED.every((name) => !bound[name]) || lacksGpus(scene, root, path, usable.gpus)
+    RESOURCES.every((name) => !bound[name]) || lacksGpus(scene, root, path, usable.gpus)
       ? bound
       : { gpus: Infinity, ...bound };
   const uncut = {

@@ -1,15 +1,9 @@
+import { isWithin, perResource, type Resource, sum } from '../../safety/facts/amounts.ts';
 import { reservationsOn } from '../fit/books.ts';
-import {
-  type Agent,
-  isWithin,
-  type LivePod,
-  poolOf,
-  type Resource,
-  sum,
-} from '../observed/cluster.ts';
+import { type Agent, type LivePod, poolOf } from '../observed/cluster.ts';
 import type { Scene } from '../observed/scene.ts';
 import type { Demand } from './entitlements.ts';
-import { classOf, type Size, sized, type TaskClass, totalOf } from './taskClasses.ts';
+import { classOf, type Size, type TaskClass, totalOf } from './taskClasses.ts';
 
 // What the roles of one pool divide, and which tasks they ask it for.
 // Source: docs/concepts/sharing.md, "How the fair share is computed".
@@ -32,7 +26,7 @@ export const hasShare = ({ task, state }: LivePod): boolean =>
 
 /** Returns a node's resources without foreign Pods, lost tasks, and Reservations that await quota. */
 export const usableOn = (scene: Scene, agent: Agent): Size =>
-  sized((name) => {
+  perResource((name) => {
     const others = scene.pods.filter((pod) => pod.node === agent.name && !hasShare(pod));
     const taken =
       sum(others, ({ amounts }) => amounts[name]) +
@@ -56,14 +50,14 @@ function capacityOf(
       alike.every(
         (agent) => !isClosed(agent) && agent.taints.every((key) => tolerates.includes(key)),
       );
-    const whole = sized((name) => sum(alike, (agent) => usableOn(scene, agent)[name]));
+    const whole = perResource((name) => sum(alike, (agent) => usableOn(scene, agent)[name]));
     if (alike.every(isOpenToAll) || (isPool && all.length > 0 && all.every(admits))) return whole;
     const wanted = totalOf(
       all.filter((tasks) => admits(tasks) || alike.some(({ name }) => name === tasks.node)),
     );
-    return sized((name) => Math.min(whole[name], wanted[name]));
+    return perResource((name) => Math.min(whole[name], wanted[name]));
   });
-  return sized((name) => sum(parts, (part) => part[name]));
+  return perResource((name) => sum(parts, (part) => part[name]));
 }
 
 const reservationsIn = (scene: Scene, agents: readonly Agent[], name: Resource) =>
@@ -74,7 +68,7 @@ export const idleTasks = (scene: Scene): readonly Tasks[] =>
   [...Map.groupBy(scene.agents.filter(isOpenToAll), (agent) => poolOf(agent).name)].flatMap(
     ([pool, agents]) =>
       [...new Set(scene.pools.map(({ role }) => role))].flatMap((role) => {
-        const amounts = sized((name) =>
+        const amounts = perResource((name) =>
           sum(reservationsIn(scene, agents, name), (each) => (each.role === role ? each.idle : 0)),
         );
         const count = Number(Object.values(amounts).some(Boolean));
@@ -98,7 +92,7 @@ export const demandFor = (
 ): Demand => ({
   capacity: capacityOf(scene, agents, all, isPool),
   reservedFor: (path) =>
-    sized((name) =>
+    perResource((name) =>
       sum(reservationsIn(scene, agents, name), ({ role, inEffect }) =>
         isWithin(role, path) ? inEffect : 0,
       ),

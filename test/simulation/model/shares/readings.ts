@@ -1,10 +1,11 @@
+import { isWithin, perResource, RESOURCES } from '../../safety/facts/amounts.ts';
 import { quotaIn } from '../../safety/facts/quotaRules.ts';
-import { isWithin, matches, onlyPool, poolOf } from '../observed/cluster.ts';
-import { DEFAULT_POLICY, isActive, lineage, type Role, type Scene } from '../observed/scene.ts';
+import { isActive, matches, onlyPool, poolOf } from '../observed/cluster.ts';
+import { DEFAULT_POLICY, lineage, type Role, type Scene } from '../observed/scene.ts';
 import { combinations } from './combinations.ts';
 import { accepted, type Demand } from './entitlements.ts';
 import { demandFor, idleTasks, type Tasks } from './poolSupply.ts';
-import { copies, SHARED, sized, totalOf } from './taskClasses.ts';
+import { copies, totalOf } from './taskClasses.ts';
 import { runningTasks, waitingTasks } from './wantedTasks.ts';
 
 // Some inputs of the shares cannot be read exactly from specs, Nodes and Pods. For example, a
@@ -58,7 +59,7 @@ function withinLimits(scene: Scene, ordered: readonly Tasks[]): readonly Tasks[]
         return bounds.map(([bound, held]) =>
           copies(
             tasks.size,
-            sized((name) => (bound[name] ?? Infinity) - totalOf(held)[name]),
+            perResource((name) => (bound[name] ?? Infinity) - totalOf(held)[name]),
           ),
         );
       });
@@ -92,7 +93,7 @@ const quotasOf = ({ quotas }: Scene, pool: string) =>
   combinations(
     quotas.map((quota) => {
       const own = quotaIn(quota, pool);
-      const whole = SHARED.flatMap((name) => {
+      const whole = RESOURCES.flatMap((name) => {
         const amounts = [own, quota].flatMap(({ guarantees }) => guarantees[name] ?? []);
         return amounts.length > 0 ? [[name, Math.max(...amounts)] as const] : [];
       });

@@ -1,4 +1,5 @@
 import { memoize } from '../../../../common/model/memo.ts';
+import { RESOURCES, sum } from '../../safety/facts/amounts.ts';
 import {
   ESSENTIAL,
   EXEMPT,
@@ -9,18 +10,16 @@ import {
   isKeptWithinShare,
   SPARE,
 } from '../fit/essential.ts';
-import { refusingBudgets, subsets } from '../fit/reference.ts';
+import { refusingBudgets, subsets, without } from '../fit/reference.ts';
 import { placing } from '../fit/room.ts';
-import { type Job, type LivePod, sum } from '../observed/cluster.ts';
+import { isActive, type Job, type LivePod, ownerOf } from '../observed/cluster.ts';
 import {
   activeTasks,
   branch,
   cpus,
   dropping,
-  isActive,
   leafOf,
   lineage,
-  ownerOf,
   quorum,
   ROOT,
   type Scene,
@@ -34,7 +33,6 @@ import {
   fill,
   merged,
   roomFor,
-  SHARED,
   type TaskClass,
 } from './taskClasses.ts';
 
@@ -131,7 +129,7 @@ export function isKeptFromTier(
         task.role === pod.task?.role &&
         (task.isProduction || task.priority > (owner?.priority ?? 0) || task.grade >= ESSENTIAL),
     );
-    return SHARED.every(
+    return RESOURCES.every(
       (name) =>
         !pod.amounts[name] ||
         sum(kept, (task) => task.pod.amounts[name]) + lost * (pod.amounts[name] ?? 0) <=
@@ -194,7 +192,7 @@ function standingOf(view: View, pod: LivePod, taker: SharedJob, mode: Mode): Sta
   const paths = branch(owner.role, taker.role);
   // The members of a gang go together, so those that are gone still count.
   const gone = Math.max(0, quorum(owner) - activeTasks(scene, owner).length);
-  const needed = SHARED.filter((name) => pod.amounts[name]);
+  const needed = RESOURCES.filter((name) => pod.amounts[name]);
   const isAbove = (path: string, bound: Bound): boolean =>
     needed.every((name) => (bound[name] ?? Infinity) === Infinity) ||
     (needed.includes('gpus') && bound.gpus === undefined) ||
@@ -233,7 +231,7 @@ export function standingsOf(
     const owner = ownerOf(scene, pod);
     if (owner !== undefined && owner.role !== taker.role)
       standings.set(pod, standingOf({ scene: rest, entitled }, pod, taker, mode));
-    rest = dropping(rest, (other) => other === pod);
+    rest = without(rest, [pod]);
   }
   return standings;
 }
@@ -291,7 +289,7 @@ export function findVictims(
   },
 ): readonly LivePod[] | undefined {
   const makesRoom = (victims: readonly LivePod[]): boolean =>
-    rules.hasRoom(dropping(scene, (pod) => victims.includes(pod)));
+    rules.hasRoom(without(scene, victims));
   const mayGo = (victims: readonly LivePod[]): boolean =>
     victims.every((pod) => pod.uid !== undefined && rules.isCandidate(pod)) &&
     refusingBudgets(scene, victims).length === 0 &&

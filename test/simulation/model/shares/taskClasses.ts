@@ -1,12 +1,11 @@
+import { type Amounts, perResource, RESOURCES, sum } from '../../safety/facts/amounts.ts';
 import { EXEMPT } from '../fit/essential.ts';
-import { type Amounts, type LivePod, sum } from '../observed/cluster.ts';
+import type { LivePod } from '../observed/cluster.ts';
 import { quorum, type SharedJob } from '../observed/scene.ts';
 
 // How the tasks of a role fill a guarantee or an entitlement.
 
-/** The resources of which the reference computes shares. */
-export const SHARED = ['cpus', 'mem', 'gpus'] as const;
-export type Size = { readonly [Name in (typeof SHARED)[number]]: number };
+export type Size = Required<Amounts>;
 /** Amounts that restrict only the resources that they name. */
 export type Bound = Partial<Size>;
 
@@ -26,18 +25,12 @@ export interface TaskClass {
   readonly grade?: number;
 }
 
-export const sized = (amount: (name: keyof Size) => number): Size => ({
-  cpus: amount('cpus'),
-  mem: amount('mem'),
-  gpus: amount('gpus'),
-});
-
 /** Returns how many tasks fit within the bound: infinitely many if it names nothing. */
 export const copies = (size: Amounts, bound: Bound): number =>
   Math.max(
     0,
     Math.min(
-      ...SHARED.map((name) =>
+      ...RESOURCES.map((name) =>
         size[name] ? Math.floor((bound[name] ?? Infinity) / size[name]) : Infinity,
       ),
     ),
@@ -46,7 +39,7 @@ export const copies = (size: Amounts, bound: Bound): number =>
 /** Returns how many more tasks the bound covers beside `held`: none if it names nothing, or not their GPUs. */
 export function roomFor(size: Amounts, bound: Bound, held: Size): number {
   if (size.gpus && bound.gpus === undefined) return 0;
-  const left = sized((name) => (bound[name] ?? Infinity) - held[name]);
+  const left = perResource((name) => (bound[name] ?? Infinity) - held[name]);
   return copies(size, left) < Infinity ? copies(size, left) : 0;
 }
 
@@ -55,7 +48,7 @@ type Owner = SharedJob | Pick<SharedJob, 'tier' | 'amounts'>;
 
 export function classOf(owner: Owner, count: number): TaskClass {
   const job = 'priority' in owner ? owner : undefined;
-  const [size, priority] = [sized((name) => owner.amounts[name] ?? 0), job?.priority ?? 0];
+  const [size, priority] = [perResource((name) => owner.amounts[name] ?? 0), job?.priority ?? 0];
   const traits = [owner.tier, priority, Object.values(size)];
   const key = job?.gang ? job.name : traits.join(' ');
   const minCount = job ? quorum(job) : 1;
@@ -80,13 +73,13 @@ export const merged = (classes: readonly TaskClass[]): readonly TaskClass[] =>
   [...Map.groupBy(classes, ({ key }) => key).values()]
     .map((alike) => ({
       ...(alike[0] as TaskClass),
-      size: sized((name) => Math.max(...alike.map(({ size }) => size[name]))),
+      size: perResource((name) => Math.max(...alike.map(({ size }) => size[name]))),
       count: sum(alike, ({ count }) => count),
     }))
     .filter(({ count }) => count > 0);
 
 export const totalOf = (classes: readonly TaskClass[]): Size =>
-  sized((name) => sum(classes, ({ size, count }) => size[name] * count));
+  perResource((name) => sum(classes, ({ size, count }) => size[name] * count));
 
 export const countOf = (classes: readonly TaskClass[], key: string): number =>
   classes.find((taskClass) => taskClass.key === key)?.count ?? 0;

@@ -1,10 +1,10 @@
+import { RESOURCES, sum } from '../../safety/facts/amounts.ts';
 import { pronounce } from '../../swarm/judges/judge.ts';
 import type { Run } from '../../swarm/run.ts';
-import { sum } from '../observed/cluster.ts';
 import { type Rest, readRest } from '../observed/restScene.ts';
-import { leafOf, lineage, ROOT, type Scene } from '../observed/scene.ts';
+import { leafOf, lineage, ROOT, type Scene, weightOf } from '../observed/scene.ts';
+import { combinations } from './combinations.ts';
 import { capacityOf, entitlements, used } from './entitlements.ts';
-import { SHARED } from './taskClasses.ts';
 
 // Usage history, worked out from the lives of the Pods in a cluster without Pools.
 // Source: docs/concepts/sharing.md.
@@ -14,7 +14,6 @@ const SLACK_CPUS = 1400;
 const LOWEST_FACTOR = 1 / 16;
 
 const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
-const weightOf = ({ roles }: Scene, path: string): number => roles.get(path)?.weight ?? 1;
 const halfLifeMsOf = ({ roles }: Scene, path: string): number =>
   1000 * (roles.get(parentOf(path))?.policy.halfLifeSeconds ?? 0);
 
@@ -33,7 +32,7 @@ function formulaFor({ facts, scene }: Rest, path: string, rivals: readonly strin
     const pods = facts.pods.filter(
       ({ role, placed }) => placed && role && lineage(role).includes(branch),
     );
-    const shares = SHARED.filter((name) => capacity[name] > 0).map(
+    const shares = RESOURCES.filter((name) => capacity[name] > 0).map(
       (name) =>
         sum(
           pods,
@@ -68,11 +67,12 @@ export function withExtremeFactors(rest: Rest): readonly Scene[] {
   const { scene } = rest;
   const isKnown = scene.reservations.length + (rest.facts.pools.latest?.length ?? 0) === 0;
   const rivals = [...scene.roles.keys(), '*'].filter(Boolean).flatMap(lineage);
-  let all: (readonly [string, number])[][] = [[]];
-  for (const path of remembered(scene)) {
-    const lowest = [path, isKnown ? formulaFor(rest, path, rivals) : LOWEST_FACTOR] as const;
-    all = all.flatMap((factors) => [factors, [...factors, lowest]]);
-  }
+  const all = combinations(
+    remembered(scene).map((path) => {
+      const lowest = isKnown ? formulaFor(rest, path, rivals) : LOWEST_FACTOR;
+      return [[path, 1] as const, [path, lowest] as const];
+    }),
+  );
   return all.map((factors) => withFactors(scene, new Map(factors)));
 }
 

@@ -1,17 +1,17 @@
 import { isDeepStrictEqual } from 'node:util';
 import { equalJson } from '../../../../common/model/hash.ts';
 import { isSilent } from '../../frameworkJobs.ts';
+import { isWithin, sum } from '../../safety/facts/amounts.ts';
 import { quotasIn } from '../../safety/facts/quotaRules.ts';
 import { fits, nodeFaults, withTask } from '../fit/reference.ts';
 import { domainOf, withoutGuarantees } from '../fit/room.ts';
 import {
   type Agent,
   type Cluster,
-  isWithin,
   type LivePod,
   matches,
+  ownerOf,
   poolOf,
-  sum,
   waitingCount,
 } from '../observed/cluster.ts';
 import {
@@ -19,7 +19,6 @@ import {
   cpus,
   dropping,
   hasUnknownDemand,
-  ownerOf,
   quorum,
   type Scene,
   type SharedJob,

@@ -1,6 +1,14 @@
-import { fitAll, readAmounts } from '../../safety/facts/amounts.ts';
+import {
+  fitAll,
+  isWithin,
+  perResource,
+  RESOURCES,
+  type Resource,
+  readAmounts,
+  sum,
+} from '../../safety/facts/amounts.ts';
 import { silentRoles } from '../fit/room.ts';
-import { isWithin, onlyPool, type Resource, sum } from '../observed/cluster.ts';
+import { onlyPool } from '../observed/cluster.ts';
 import { agentsIn, isProduction, placesOn, usablePools } from '../observed/poolScene.ts';
 import {
   activeTasks,
@@ -10,13 +18,12 @@ import {
   ROOT,
   type Scene,
   type SharedJob,
+  weightOf,
 } from '../observed/scene.ts';
 import { accepted, capacityOf, guarantee, usableIn, used } from './entitlements.ts';
-import { SHARED, type Size, sized } from './taskClasses.ts';
+import type { Size } from './taskClasses.ts';
 
 // The share of a pool as a user would work it out, or read it. A path is a role or a `leafOf`.
-
-export const weightOf = ({ roles }: Scene, path: string): number => roles.get(path)?.weight ?? 1;
 
 export const limitOf = (scene: Scene, path: string, name: Resource): number =>
   accepted(scene).find(({ role }) => role === path)?.limits[name] ?? Infinity;
@@ -70,7 +77,7 @@ export function shownIn(
   const all = readAmounts(row?.[field]);
   const parts =
     role === path ? [] : childrenOf(scene, role).map((child) => shownIn(scene, pool, child, field));
-  return sized((name) => (all[name] ?? 0) - sum(parts, (part) => part[name]));
+  return perResource((name) => (all[name] ?? 0) - sum(parts, (part) => part[name]));
 }
 
 /**
@@ -98,7 +105,7 @@ export function shareOf(
       );
       const siblings = [...new Set(level)].filter((other) => other !== branch);
       const weights = sum([branch, ...siblings], (each) => weightOf(scene, each));
-      return sized((name) => {
+      return perResource((name) => {
         const rest = Math.max(0, budget[name] - sum(siblings, (other) => firstFor(other, name)));
         const share = Math.floor((rest * weightOf(scene, branch)) / weights);
         return Math.min(
@@ -118,8 +125,8 @@ export function mainResource(whole: Scene, pool: string, role: string): Resource
   const part = ({ amounts }: SharedJob, name: Resource) =>
     (amounts[name] ?? 0) / capacity[name] || 0;
   const related = rivalsIn(whole, pool).filter((job) => lineage(job.role)[0] === lineage(role)[0]);
-  return SHARED.find((name) =>
-    related.every((job) => SHARED.every((other) => part(job, name) >= part(job, other))),
+  return RESOURCES.find((name) =>
+    related.every((job) => RESOURCES.every((other) => part(job, name) >= part(job, other))),
   );
 }
 
@@ -127,7 +134,7 @@ export function mainResource(whole: Scene, pool: string, role: string): Resource
 export function doubtAbout(whole: Scene, pool: string, role: string): string | undefined {
   if (new Set(onlyPool(whole, pool).agents.map(({ taints }) => taints.join())).size > 1)
     return 'a part of the pool is tainted';
-  if (lineage(role).some((path) => SHARED.some((name) => limitOf(whole, path, name) < Infinity)))
+  if (lineage(role).some((path) => RESOURCES.some((name) => limitOf(whole, path, name) < Infinity)))
     return 'a limit for the cluster';
   return mainResource(whole, pool, role) ? undefined : 'two main resources';
 }
@@ -143,10 +150,10 @@ function keptBySilent(whole: Scene, name: keyof Size): number {
 /** Says so if the cluster's unlent guarantees leave less than all jobs want. They then act as a limit. */
 export function doubtByUnlent(whole: Scene): string | undefined {
   const [usable, all] = [usableIn(whole), capacityOf(whole)];
-  const wanted = sized((name) =>
+  const wanted = perResource((name) =>
     sum(whole.jobs, (job) => job.instances * (job.amounts[name] ?? 0)),
   );
-  const isCapped = SHARED.some(
+  const isCapped = RESOURCES.some(
     (name) =>
       Math.min(usable[name], all[name] - keptBySilent(whole, name)) <
       Math.min(all[name], wanted[name]),

@@ -1,16 +1,16 @@
 import { onlyReclaims, WARNING_MS } from '../../frameworkJobs.ts';
 import { burstOf, passesBursts } from '../../model/fit/bursts.ts';
 import { canStart, demandsOf } from '../../model/fit/demands.ts';
-import { isWithin, type LivePod } from '../../model/observed/cluster.ts';
+import { type LivePod, ownerOf } from '../../model/observed/cluster.ts';
 import { type Rest, recordOf } from '../../model/observed/restScene.ts';
 import {
   ageSeconds,
   DEFAULT_POLICY,
   dropping,
-  ownerOf,
   policyBetween,
   waitingJobs,
 } from '../../model/observed/scene.ts';
+import { isWithin } from '../../safety/facts/amounts.ts';
 import { MAX_WAIT_SECONDS } from '../../swarm/draw/platform.ts';
 import { SLACK_SECONDS } from '../../swarm/judges/oracle.ts';
 import { mayMoveFor } from './rightsAtRest.ts';

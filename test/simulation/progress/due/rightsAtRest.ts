@@ -15,11 +15,10 @@ import { refusingBudgets, without } from '../../model/fit/reference.ts';
 import { mayBorrow, placing } from '../../model/fit/room.ts';
 import {
   type Agent,
-  isWithin,
   type LivePod,
   onlyPool,
+  ownerOf,
   poolOf,
-  sum,
   waitingCount,
 } from '../../model/observed/cluster.ts';
 import {
@@ -31,15 +30,8 @@ import {
   recordOf,
   workloads,
 } from '../../model/observed/restScene.ts';
-import {
-  activeTasks,
-  branch,
-  dropping,
-  hasKnownSize,
-  ownerOf,
-  type Scene,
-} from '../../model/observed/scene.ts';
-import { namesIn } from '../../safety/facts/amounts.ts';
+import { activeTasks, branch, hasKnownSize, type Scene } from '../../model/observed/scene.ts';
+import { isWithin, namesIn, sum } from '../../safety/facts/amounts.ts';
 import type { Facts } from '../../safety/facts/facts.ts';
 import { isServing, type PodRecord } from '../../safety/facts/podRecord.ts';
 import { isMovable } from '../../safety/moves.ts';
@@ -117,7 +109,7 @@ function afterMoves(rest: Rest, pod: LivePod): readonly Scene[] {
     !hasHadItsMove(facts, record, pod) &&
     refusingBudgets(scene, [pod]).length === 0;
   if (!isSimple) return [];
-  const left = dropping(scene, (other) => other === pod);
+  const left = without(scene, [pod]);
   // A service that has several nodes keeps two.
   const others = new Set(activeTasks(left, job).map(({ node }) => node));
   // Its priority gives a task that moves no accumulated room.

@@ -3,7 +3,7 @@ import { breaksBurst } from '../../model/fit/bursts.ts';
 import { hasExempt, isKeptWithinShare, reportsKeptVictim } from '../../model/fit/essential.ts';
 import { outranks } from '../../model/fit/reference.ts';
 import { hasGuarantee } from '../../model/fit/room.ts';
-import { isWithin, type LivePod, onlyPool } from '../../model/observed/cluster.ts';
+import { type LivePod, onlyPool, ownerOf } from '../../model/observed/cluster.ts';
 import { poolAt } from '../../model/observed/poolScene.ts';
 import {
   branch,
@@ -11,7 +11,6 @@ import {
   hasKnownSize,
   lineage,
   nextCount,
-  ownerOf,
   type Policy,
   policyBetween,
   type Scene,
@@ -22,6 +21,7 @@ import { readingsOf } from '../../model/shares/readings.ts';
 import { coversInForce, isKeptFromTier } from '../../model/shares/standings.ts';
 import { roomFor } from '../../model/shares/taskClasses.ts';
 import { doubtAbout, mainResource, shareOf, shownIn } from '../../model/shares/weightedShares.ts';
+import { isWithin } from '../../safety/facts/amounts.ts';
 import { poolsNamedBy, quotasIn } from '../../safety/facts/quotaRules.ts';
 import { victimsFor } from './rightsByShares.ts';
 import type { WaitingInPool } from './waiting.ts';

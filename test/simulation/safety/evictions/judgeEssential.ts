@@ -17,11 +17,12 @@ import {
 import { outranks, withTask } from '../../model/fit/reference.ts';
 import {
   isOpen,
-  isWithin,
   type Job,
   type LivePod,
   neededBy,
+  ownerOf,
   readPod,
+  recordsOf,
   waitingCount,
 } from '../../model/observed/cluster.ts';
 import {
@@ -32,20 +33,13 @@ import {
   recordOf,
   workloads,
 } from '../../model/observed/restScene.ts';
-import {
-  dropping,
-  heldPlaces,
-  ownerOf,
-  policyBetween,
-  type Scene,
-} from '../../model/observed/scene.ts';
+import { dropping, heldPlaces, policyBetween, type Scene } from '../../model/observed/scene.ts';
 import { hasRules } from '../../model/shares/plainShares.ts';
-import { pronounce, type Verdict } from '../../swarm/judges/judge.ts';
+import { firstExcuse, pronounce, type Verdict } from '../../swarm/judges/judge.ts';
 import type { Run } from '../../swarm/run.ts';
-import { copiesIn, namesIn } from '../facts/amounts.ts';
+import { copiesIn, isWithin, namesIn } from '../facts/amounts.ts';
 import { instanceOf, type PodRecord, stopIntent } from '../facts/podRecord.ts';
 import type { Quota } from '../facts/quotaRules.ts';
-import { recordsOf } from './judgeStops.ts';
 
 // Judges what may not be done to essential tasks.
 // Source: docs/concepts/preemption.md.
@@ -303,7 +297,7 @@ function judgeStart(rest: Rest, { pod, node }: PodRecord): void {
           dropping(scene, ({ state }) => state === 'terminating'),
         ) &&
         'a spare task starts before an essential one',
-      excuse: Object.entries(excuses).find(([, applies]) => applies)?.[0],
+      excuse: firstExcuse(excuses),
     });
   }
 }

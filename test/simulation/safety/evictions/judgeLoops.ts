@@ -1,18 +1,28 @@
 // Preemptions go down in rank, and end while demand is fixed.
 
 import { mayDisplace } from '../../model/fit/reference.ts';
-import { ownerOf } from '../../model/observed/scene.ts';
+import { type LivePod, ownerOf } from '../../model/observed/cluster.ts';
 import { isKeptFromTier, protectingCover } from '../../model/shares/standings.ts';
-import type { SharingOracle } from '../../swarm/judges/oracle.ts';
+import type { Decision, SharingOracle } from '../../swarm/judges/oracle.ts';
 
 /** A victim may start elsewhere and be preempted again, but not more often than this. */
 const MAX_EVICTIONS_PER_INSTANCE = 3;
 
+const victimsByRank = ({ records }: Decision): readonly LivePod[] =>
+  records.flatMap(({ rule, tasks }) => (rule.startsWith('Reclaim') ? [] : tasks));
+
+export function* judgeRanks(decision: Decision): Generator<string> {
+  const { scene, job } = decision;
+  const victims = victimsByRank(decision);
+  if (victims.some((pod) => ownerOf(scene, pod) && !mayDisplace(scene, job, pod, victims)))
+    yield 'a victim does not have a lower rank';
+}
+
 export const loops: SharingOracle = {
-  *onDecision({ scene, job, records, entitled }) {
-    const victims = records.flatMap(({ rule, tasks }) => (rule.startsWith('Reclaim') ? [] : tasks));
-    if (victims.some((pod) => ownerOf(scene, pod) && !mayDisplace(scene, job, pod, victims)))
-      yield 'a victim does not have a lower rank';
+  *onDecision(decision) {
+    yield* judgeRanks(decision);
+    const { scene, job, entitled } = decision;
+    const victims = victimsByRank(decision);
     if (isKeptFromTier({ scene, entitled }, job, victims, 'may'))
       yield 'a tier takes an essential guest within the fair share of another role';
     if (job.tier === 'production' || victims.length === 0) return;

@@ -1,25 +1,25 @@
 // A victim is above its guarantee and its share, and the taker ends no better off than the victim
 // was. Evictions end while demand is fixed.
 
-import { mayDisplace } from '../../model/fit/reference.ts';
+import { mayDisplace, without } from '../../model/fit/reference.ts';
 import { placing } from '../../model/fit/room.ts';
-import { isWithin, type LivePod, onlyPool, type Resource } from '../../model/observed/cluster.ts';
+import { type LivePod, onlyPool, ownerOf } from '../../model/observed/cluster.ts';
 import { poolAt } from '../../model/observed/poolScene.ts';
 import {
   branch,
   dropping,
   leafOf,
   lineage,
-  ownerOf,
   type Scene,
   type SharedJob,
+  weightOf,
 } from '../../model/observed/scene.ts';
 import { capacityOf, guarantee, used } from '../../model/shares/entitlements.ts';
-import { roomFor, SHARED } from '../../model/shares/taskClasses.ts';
-import { doubtAbout, limitOf, shareOf, weightOf } from '../../model/shares/weightedShares.ts';
+import { roomFor } from '../../model/shares/taskClasses.ts';
+import { doubtAbout, limitOf, shareOf } from '../../model/shares/weightedShares.ts';
 import type { Decision, SharingOracle } from '../../swarm/judges/oracle.ts';
 import type { Cases } from '../cases.ts';
-import { loops as loopsInCluster } from './judgeLoops.ts';
+import { isWithin, RESOURCES, type Resource } from '../facts/amounts.ts';
 import { judgePolicy, reclaim as reclaimInCluster } from './judgeReclaim.ts';
 
 /** Whether the owner's role holds no more than its own guarantee, which the taker has no part in. */
@@ -28,7 +28,7 @@ function isGuaranteed(scene: Scene, owner: SharedJob, taker: SharedJob): boolean
   return (
     !isWithin(taker.role, owner.role) &&
     bound[owner.amounts.gpus ? 'gpus' : 'cpus'] !== undefined &&
-    SHARED.every((name) => held[name] <= (bound[name] ?? Infinity))
+    RESOURCES.every((name) => held[name] <= (bound[name] ?? Infinity))
   );
 }
 
@@ -46,7 +46,7 @@ function overtakes({ scene, job, records }: Decision, giver: string, pool: strin
   const partOf = (state: Scene, [path = '']: readonly string[], name: Resource): number =>
     used(onlyPool(state, pool), path)[name] /
       (capacityOf(onlyPool(state, pool))[name] * weightOf(state, path)) || 0;
-  const had = Math.max(...SHARED.map((name) => partOf(scene, branch(giver, job.role), name)));
+  const had = Math.max(...RESOURCES.map((name) => partOf(scene, branch(giver, job.role), name)));
   return partOf(after, branch(job.role, giver), job.amounts.gpus ? 'gpus' : 'cpus') > had;
 }
 
@@ -57,10 +57,10 @@ function* judgeFairness(decision: Decision, owner: SharedJob, victim: LivePod, c
   const here = onlyPool(scene, pool);
   const [held, share] = [used(here, leafOf(owner.role)), shareOf(scene, pool, leafOf(owner.role))];
   const isAboveLimit = lineage(owner.role).some((path) =>
-    SHARED.some((name) => used(here, path)[name] > limitOf(here, path, name)),
+    RESOURCES.some((name) => used(here, path)[name] > limitOf(here, path, name)),
   );
   const faults = [];
-  if (SHARED.every((name) => held[name] <= share[name]))
+  if (RESOURCES.every((name) => held[name] <= share[name]))
     faults.push('a task within its weighted share of a pool is reclaimed');
   if (!isAboveLimit && !hasRight(decision, node) && overtakes(decision, owner.role, pool))
     faults.push('the taker ends better off than the victim was');
@@ -93,7 +93,7 @@ function* judgeVictim(
 /** Whether the job fits a guarantee as it is written, for the cluster or for the pool of the node. */
 function hasRight({ scene, job, records }: Decision, node: string): boolean {
   const victims = records.flatMap(({ tasks }) => tasks);
-  const after = dropping(scene, (pod) => victims.includes(pod));
+  const after = without(scene, victims);
   const size = job.amounts.gpus ? { gpus: job.amounts.gpus } : job.amounts;
   const { name } = poolAt(scene, node);
   return [after, onlyPool(after, name)].some((part) =>
@@ -117,13 +117,3 @@ export const reclaim = (cases: Cases): SharingOracle => ({
     yield* reclaimInCluster.onLaunch?.({ ...launch, scene }) ?? [];
   },
 });
-
-export const loops: SharingOracle = {
-  ...loopsInCluster,
-
-  *onDecision({ scene, job, records }) {
-    const victims = records.flatMap(({ rule, tasks }) => (rule.startsWith('Reclaim') ? [] : tasks));
-    if (victims.some((pod) => ownerOf(scene, pod) && !mayDisplace(scene, job, pod, victims)))
-      yield 'a victim does not have a lower rank';
-  },
-};

@@ -13,6 +13,7 @@ import {
 } from '../../model/fit/reference.ts';
 import {
   type Cluster,
+  isActive,
   isOpen,
   type Job,
   type LivePod,
@@ -166,10 +167,7 @@ function afterPlans(cluster: Cluster, plans: readonly Plan[]): Cluster {
     const job = cluster.jobs.find((candidate) => candidate.name === name);
     const agent = cluster.agents.find((candidate) => candidate.name === record.agent);
     const isPlaced = cluster.pods.some(
-      (pod) =>
-        pod.task?.job === name &&
-        pod.instance === record.instance &&
-        (pod.state === 'starting' || pod.state === 'running'),
+      (pod) => pod.task?.job === name && pod.instance === record.instance && isActive(pod),
     );
     // A preemption that has begun to evict keeps its room, even if a guarantee comes to lack room.
     const hasEvicted = victimsIn(cluster, record).some((pod) => pod.state === 'terminating');

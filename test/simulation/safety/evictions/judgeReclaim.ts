@@ -3,17 +3,15 @@
 
 import { breaksBurst } from '../../model/fit/bursts.ts';
 import { extraPodsPaidBy, gradeOfNext, SPARE } from '../../model/fit/essential.ts';
-import { faultsOn, mayDisplace } from '../../model/fit/reference.ts';
+import { faultsOn, mayDisplace, without } from '../../model/fit/reference.ts';
 import { hasGuarantee, hasRoom, mayBorrow, withLentTo } from '../../model/fit/room.ts';
-import { type LivePod, waitingCount } from '../../model/observed/cluster.ts';
+import { isActive, type LivePod, ownerOf, waitingCount } from '../../model/observed/cluster.ts';
 import {
   activeTasks,
   ageSeconds,
   dropping,
-  isActive,
   nextCount,
   openRecords,
-  ownerOf,
   policyBetween,
   quorum,
   type Scene,
@@ -50,7 +48,7 @@ export const reclaim: SharingOracle = {
     const { scene, job, records } = decision;
     const victims = records.flatMap(({ tasks }) => tasks);
     const standings = standingsOf(decision, victims, job, 'may');
-    const rest = dropping(scene, (pod) => victims.includes(pod));
+    const rest = without(scene, victims);
     let isLastResort = false;
     for (const { rule, tasks } of records.filter((record) => record.rule.startsWith('Reclaim')))
       for (const pod of tasks) {
@@ -148,7 +146,7 @@ function isBorrowedOnlyForExtraPod({ scene, entitled }: Decision, victim: LivePo
   const isBeyond = (pod: LivePod) => exceeds({ scene, entitled }, pod, 'entitled', 'may');
   const isCoveredWithout = (extra: LivePod): boolean => {
     if (extra.state === 'running' && !isBeyond(extra) && isBeyond(victim)) return false;
-    const view = { scene: dropping(scene, (pod) => pod === extra), entitled };
+    const view = { scene: without(scene, [extra]), entitled };
     return alike.every((pod) => pod === extra || !exceeds(view, pod, 'entitled', 'may'));
   };
   return extras.length > 0 && extras.every(isCoveredWithout);
@@ -190,7 +188,7 @@ function servedCount(decision: Decision): number {
   const numbers = records.map(({ instance }) => instance);
   const span = Math.max(...numbers) - Math.min(...numbers) + 1;
   const victims = records.flatMap(({ tasks }) => tasks);
-  const after = dropping(scene, (pod) => victims.includes(pod));
+  const after = without(scene, victims);
   const fits = (count: number): boolean =>
     count <= waitingCount(scene, job) && hasRoom(after, job, after.agents, count);
   const hasRight = (count: number): boolean =>

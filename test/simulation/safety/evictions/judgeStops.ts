@@ -1,4 +1,4 @@
-import { type KubeObject } from '../../../../common/ports/kubeApi.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS } from '../../../../common/schema/kubeKinds.ts';
 import {
   CRON_JOBS,
@@ -10,10 +10,10 @@ import { asJobCommit, habitsOf, isSilent } from '../../frameworkJobs.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { hasMetDefect } from '../../kubelet.ts';
 import { type BudgetObject, SYNC_DELAY_MS } from '../../model/disruptionController.ts';
-import { isOpen, matches, type PreemptionRecord } from '../../model/observed/cluster.ts';
+import { isOpen, matches, type PreemptionRecord, recordsOf } from '../../model/observed/cluster.ts';
 import { isDeselected } from '../../model/observed/perAgent.ts';
 import { workloads } from '../../model/observed/restScene.ts';
-import { type Judge, pronounce } from '../../swarm/judges/judge.ts';
+import { firstExcuse, type Judge, pronounce } from '../../swarm/judges/judge.ts';
 import type { Run } from '../../swarm/run.ts';
 import { Facts, isReady, REACTION_MS } from '../facts/facts.ts';
 import { readGang } from '../facts/gang.ts';
@@ -265,7 +265,7 @@ function judgeOutcome(
   pronounce(run, 'outcomes of preemptions', 'preemption', {
     subject: `${preemptor}: ${message}`,
     fault: phase === 'Abandoned' && 'a task is stopped in vain',
-    excuse: Object.entries(excuses).find(([, applies]) => applies)?.[0],
+    excuse: firstExcuse(excuses),
   });
 }
 
@@ -277,9 +277,6 @@ function isReplacedNow({ stage: { api } }: Run, { metadata }: KubeObject): boole
 }
 
 const tierOf = (owner: KubeObject) => (owner as ServiceJobObject).spec.tier;
-
-export const recordsOf = (object: unknown) =>
-  (object as ServiceJobObject | undefined)?.status?.preemptions ?? [];
 
 /** No task is stopped in vain, again and again, or below the minimum of its service. */
 export function judgeStops(run: Run): Judge {

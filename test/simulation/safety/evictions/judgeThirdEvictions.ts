@@ -1,11 +1,11 @@
 import { jobNameOf } from '../../guests/guestJobs.ts';
 import { hasMetDefect } from '../../kubelet.ts';
-import { isOpen, sum } from '../../model/observed/cluster.ts';
+import { isOpen } from '../../model/observed/cluster.ts';
 import { historyOf, type Rest, workloads } from '../../model/observed/restScene.ts';
 import { coversInForce } from '../../model/shares/standings.ts';
-import { pronounce } from '../../swarm/judges/judge.ts';
+import { firstExcuse, pronounce } from '../../swarm/judges/judge.ts';
 import type { Run } from '../../swarm/run.ts';
-import { copiesIn } from '../facts/amounts.ts';
+import { copiesIn, sum } from '../facts/amounts.ts';
 import { countFinished } from '../facts/demand.ts';
 import type { Facts } from '../facts/facts.ts';
 import { instanceOf, isActive, type PodRecord, stopIntent } from '../facts/podRecord.ts';
@@ -179,7 +179,7 @@ export function watchThirdEvictions(run: Run, read: () => Rest): void {
     pronounce(run, 'evictions of an instance', 'loops', {
       subject: `${object.metadata.name}, at ${latest.map(({ atMs }) => Math.round(atMs / 1000)).join(', ')} s`,
       fault: latest.length > MAX_EVICTIONS && 'an instance is evicted a third time',
-      excuse: Object.entries(excuses).find(([, applies]) => applies)?.[0],
+      excuse: firstExcuse(excuses),
     });
   });
 }

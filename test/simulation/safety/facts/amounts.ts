@@ -28,7 +28,7 @@ export function readAmounts(quantities: Quantities = {}): Amounts {
 export const sum = <T>(items: readonly T[], amount: (item: T) => number | undefined): number =>
   items.reduce((total, item) => total + (amount(item) ?? 0), 0);
 
-export const perResource = (amount: (name: Resource) => number): Amounts => ({
+export const perResource = (amount: (name: Resource) => number): Required<Amounts> => ({
   cpus: amount('cpus'),
   mem: amount('mem'),
   gpus: amount('gpus'),

@@ -5,11 +5,10 @@ import {
   type Agent,
   type Cluster,
   isOpen,
-  isWithin,
   type Job,
   type LivePod,
-  RESOURCES,
 } from '../../model/observed/cluster.ts';
+import { isWithin, RESOURCES } from '../facts/amounts.ts';
 
 export const isTooSmall = (job: Job, { allocatable }: Agent): boolean =>
   RESOURCES.some((name) => (job.amounts[name] ?? 0) > (allocatable[name] ?? 0));

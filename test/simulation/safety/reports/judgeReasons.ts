@@ -18,9 +18,9 @@ import {
   isOpen,
   type Job,
   type LivePod,
-  type Resource,
   waitingCount,
 } from '../../model/observed/cluster.ts';
+import type { Resource } from '../facts/amounts.ts';
 import { isCheckTrue, isTooSmall } from './heldBackChecks.ts';
 
 /** A statement that a summary may contain. `isTrue` receives the groups of the pattern. */

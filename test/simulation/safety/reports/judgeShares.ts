@@ -3,14 +3,7 @@
 // counts once in the role's total.
 
 import { isHopeless } from '../../model/fit/room.ts';
-import {
-  isWithin,
-  type Job,
-  onlyPool,
-  type Resource,
-  sum,
-  waitingCount,
-} from '../../model/observed/cluster.ts';
+import { type Job, onlyPool, waitingCount } from '../../model/observed/cluster.ts';
 import { placesOn, poolsIn, usablePools } from '../../model/observed/poolScene.ts';
 import {
   activeTasks,
@@ -36,7 +29,7 @@ import {
 } from '../../model/shares/weightedShares.ts';
 import type { SharingOracle } from '../../swarm/judges/oracle.ts';
 import type { Cases } from '../cases.ts';
-import { readAmounts } from '../facts/amounts.ts';
+import { isWithin, type Resource, readAmounts, sum } from '../facts/amounts.ts';
 
 /** The status of a Role follows a change within this time. */
 const STATUS_SECONDS = 30;

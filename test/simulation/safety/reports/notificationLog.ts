@@ -4,9 +4,10 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { jobNameOf } from '../../guests/guestJobs.ts';
 import type { Change } from '../../model/changes.ts';
 import type { Finding } from '../../model/finding.ts';
-import { readCluster, sum } from '../../model/observed/cluster.ts';
+import { readCluster } from '../../model/observed/cluster.ts';
 import type { WebhookServer } from '../../model/webhookServer.ts';
 import { NOTIFICATION_URL, type Stage } from '../../stage.ts';
+import { sum } from '../facts/amounts.ts';
 
 // Source: docs/guide/notices.md and docs/guide/notices.md.
 

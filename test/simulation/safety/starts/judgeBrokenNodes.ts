@@ -1,6 +1,13 @@
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { fits } from '../../model/fit/reference.ts';
-import { isOpen, poolOf, readPod } from '../../model/observed/cluster.ts';
+import {
+  type Cluster,
+  isOpen,
+  type Job,
+  ownerOf,
+  poolOf,
+  readPod,
+} from '../../model/observed/cluster.ts';
 import { workloads } from '../../model/observed/restScene.ts';
 import {
   endOf,
@@ -55,16 +62,21 @@ function judgePause(
   };
 }
 
+/** Returns the job of a Pod if Mezzo chooses the nodes of its retries. */
+function batchJobOf({ api }: Facts, cluster: Cluster, { pod }: PodRecord): Job | undefined {
+  const job = ownerOf(cluster, readPod(pod, api));
+  return job?.isAdhoc && !job.framework && job.tier !== 'revocable' ? job : undefined;
+}
+
 /** Batch work returns to a node on which it has failed only if no other node of that pool has room. */
 function judgeRetry(
   { stage: { facts, api }, observer: { cluster } }: Run,
   record: PodRecord,
 ): Verdict | undefined {
   const { pod, node, owner = '' } = record;
-  const job = cluster.jobs.find(({ name }) => name === readPod(pod, api).task?.job);
+  const job = batchJobOf(facts, cluster, record);
   const failed = facts.podsOf(owner).filter((other) => other.pod.status?.phase === 'Failed');
-  if (!job?.isAdhoc || job.framework || job.tier === 'revocable' || failed.length === 0)
-    return undefined;
+  if (!job || failed.length === 0) return undefined;
   const sinceMs = facts.nowMs - facts.lagMs - CHOICE_MS;
   const here = failed.findLast(
     ({ node: name, stopped, endedMs = 0 }) =>
@@ -98,13 +110,12 @@ function judgeRetry(
 
 /** A retry outside a gang does not return to a node with repeated failures while another one could hold it. */
 function judgeWait(
-  { stage: { facts, api }, observer: { cluster } }: Run,
+  { stage: { facts }, observer: { cluster } }: Run,
   record: PodRecord,
 ): Verdict | undefined {
   const { pod, node, owner = '' } = record;
-  const job = cluster.jobs.find(({ name }) => name === readPod(pod, api).task?.job);
-  if (!job?.isAdhoc || job.framework || job.tier === 'revocable' || readGang(facts, record))
-    return undefined;
+  const job = batchJobOf(facts, cluster, record);
+  if (!job || readGang(facts, record)) return undefined;
   const own = facts.podsOf(owner);
   const former = own.findLast(
     (other) => other !== record && instanceOf(other) === instanceOf(record),

@@ -10,23 +10,16 @@ import {
 } from '../../model/fit/bursts.ts';
 import { type Demand, demandsOf, isFor } from '../../model/fit/demands.ts';
 import { chargedScene } from '../../model/observed/chargedScene.ts';
-import {
-  isOpen,
-  isWithin,
-  onlyPool,
-  RESOURCES,
-  type Resource,
-  sum,
-  waitingCount,
-} from '../../model/observed/cluster.ts';
+import { isOpen, onlyPool, waitingCount } from '../../model/observed/cluster.ts';
 import { type Rest, workloads } from '../../model/observed/restScene.ts';
-import { leafOf, lineage, type Scene } from '../../model/observed/scene.ts';
+import { leafOf, lineage, type Scene, weightOf } from '../../model/observed/scene.ts';
 import { entitlements, used } from '../../model/shares/entitlements.ts';
 import { hasPools, type Reading, readingsOf } from '../../model/shares/readings.ts';
 import { levelsOf, useSince } from '../../model/shares/siblings.ts';
 import { coversInForce } from '../../model/shares/standings.ts';
 import { pronounce, type Verdict } from '../../swarm/judges/judge.ts';
 import type { Run } from '../../swarm/run.ts';
+import { isWithin, RESOURCES, type Resource, sum } from '../facts/amounts.ts';
 import { DEFAULT_POOL } from '../facts/nodePools.ts';
 import { isActive, type PodRecord } from '../facts/podRecord.ts';
 
@@ -60,14 +53,14 @@ function faultByShares(
         shareOf(path, name),
     );
   if (!lineage(job.role).some(exceeds)) return 'work that fits its share gets a burst';
-  const weightOf = (path: string): number => scene.roles.get(path)?.weight ?? 1;
   const isLeftOut = levelsOf(rest, job.role).some(({ path, siblings }) =>
     siblings.some(
       (other) =>
         !branchesAgainst(burst)?.includes(other) &&
         names.every(
           (name) =>
-            used(scene, other)[name] / weightOf(other) > shareOf(path, name) / weightOf(path),
+            used(scene, other)[name] / weightOf(scene, other) >
+            shareOf(path, name) / weightOf(scene, path),
         ),
     ),
   );

@@ -7,7 +7,7 @@ import { burstOf, isFollowing, passesBursts } from '../../model/fit/bursts.ts';
 import { gradeOfNext, SPARE } from '../../model/fit/essential.ts';
 import { outranks } from '../../model/fit/reference.ts';
 import { hasRoom, withoutGuarantees } from '../../model/fit/room.ts';
-import { isWithin, type LivePod, waitingCount } from '../../model/observed/cluster.ts';
+import { type LivePod, ownerOf, waitingCount } from '../../model/observed/cluster.ts';
 import {
   activeTasks,
   branch,
@@ -17,7 +17,6 @@ import {
   isBackingOff,
   nextCount,
   openRecords,
-  ownerOf,
   policyBetween,
   quorum,
   type Scene,
@@ -32,6 +31,7 @@ import {
   type SharingOracle,
   SLACK_SECONDS,
 } from '../../swarm/judges/oracle.ts';
+import { isWithin } from '../facts/amounts.ts';
 
 /**
  * Whether the job may use the accumulating workload's room whatever its run time.

@@ -1,15 +1,10 @@
 import { hasRoom, placing } from '../../model/fit/room.ts';
-import { isWithin, sum } from '../../model/observed/cluster.ts';
+import { isActive } from '../../model/observed/cluster.ts';
 import { agentsIn, poolAt, poolsIn, usablePools } from '../../model/observed/poolScene.ts';
-import {
-  heldPlaces,
-  isActive,
-  type Scene,
-  type SharedJob,
-  waitingJobs,
-} from '../../model/observed/scene.ts';
+import { heldPlaces, type Scene, type SharedJob, waitingJobs } from '../../model/observed/scene.ts';
 import { NOTICE_MS, type Past, type SharingOracle } from '../../swarm/judges/oracle.ts';
 import type { Cases } from '../cases.ts';
+import { isWithin, sum } from '../facts/amounts.ts';
 import type { NodePool } from '../facts/nodePools.ts';
 import { quotasIn } from '../facts/quotaRules.ts';
 

@@ -4,11 +4,9 @@ import {
   type Agent,
   type Cluster,
   matches,
-  RESOURCES,
   type Reservation,
-  type Resource,
-  sum,
 } from '../../model/observed/cluster.ts';
+import { RESOURCES, type Resource, sum } from '../facts/amounts.ts';
 
 // The operator chooses the agents of a Reservation, as it chooses those of tasks. The reference
 // counts with that choice, so this judge checks it against the spec.

@@ -7,9 +7,10 @@ import { isLaunch, jobNameOf } from '../../guests/guestJobs.ts';
 import type { Finding } from '../../model/finding.ts';
 import { withPreemptionHolds } from '../../model/fit/accumulated.ts';
 import { faultsOn, without } from '../../model/fit/reference.ts';
-import { type Cluster, isWithin, type Job, type LivePod } from '../../model/observed/cluster.ts';
+import type { Cluster, Job, LivePod } from '../../model/observed/cluster.ts';
 import type { Observer } from '../../model/observed/observer.ts';
 import { placeOf } from '../../podFacts.ts';
+import { isWithin } from '../facts/amounts.ts';
 import { judgeBinding } from './judgeReservations.ts';
 
 /** The Pods of one decision are created within this time, in any order. */

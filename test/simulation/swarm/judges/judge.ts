@@ -28,6 +28,10 @@ export interface Verdict {
   readonly excuse?: string | false | undefined;
 }
 
+/** Returns the name of the first excuse that applies. */
+export const firstExcuse = (excuses: { readonly [name: string]: unknown }): string | undefined =>
+  Object.keys(excuses).find((name) => excuses[name]);
+
 export const isGuilty = ({ fault, excuse }: Omit<Verdict, 'subject'>): boolean =>
   Boolean(fault) && !excuse;
 

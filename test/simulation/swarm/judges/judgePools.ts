@@ -3,7 +3,8 @@ import { type Scene, waitingJobs } from '../../model/observed/scene.ts';
 import { dueInPools } from '../../progress/due/judgeDue.ts';
 import type { Cases } from '../../safety/cases.ts';
 import { hopeless } from '../../safety/evictions/judgeHopeless.ts';
-import { loops, reclaim } from '../../safety/evictions/judgePoolEvictions.ts';
+import { judgeRanks, loops } from '../../safety/evictions/judgeLoops.ts';
+import { reclaim } from '../../safety/evictions/judgePoolEvictions.ts';
 import { shares } from '../../safety/reports/judgeShares.ts';
 import { gangs } from '../../safety/starts/judgeGangs.ts';
 import { order } from '../../safety/starts/judgePoolOrder.ts';
@@ -16,7 +17,7 @@ import type { Judges } from './referee.ts';
 const { onState: _oneGangAtATime, ...gangsInPools } = gangs;
 
 const judgesFor = (cases: Cases): Judges => ({
-  loops,
+  loops: { ...loops, onDecision: judgeRanks },
   reclaim: reclaim(cases),
   due: {
     onState: (moment) => waitingJobs(moment.scene).flatMap((job) => dueInPools(moment, job, cases)),

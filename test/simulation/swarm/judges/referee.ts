@@ -8,14 +8,18 @@ import { isEvicted, isGuestAdmission, wasAdmitted } from '../../guests/guestFact
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import type { Change } from '../../model/changes.ts';
 import type { Finding } from '../../model/finding.ts';
-import { isOpen, type PreemptionRecord, sum, waitingCount } from '../../model/observed/cluster.ts';
+import { without } from '../../model/fit/reference.ts';
 import {
-  dropping,
+  isOpen,
+  ownerOf,
+  type PreemptionRecord,
+  waitingCount,
+} from '../../model/observed/cluster.ts';
+import {
   hasFinished,
   isBackingOff,
   isStopping,
   openRecords,
-  ownerOf,
   type Policy,
   type Scene,
   waitingJobs,
@@ -29,6 +33,7 @@ import { accumulation } from '../../progress/judgeAccumulation.ts';
 import { hopeless } from '../../safety/evictions/judgeHopeless.ts';
 import { loops } from '../../safety/evictions/judgeLoops.ts';
 import { reclaim } from '../../safety/evictions/judgeReclaim.ts';
+import { sum } from '../../safety/facts/amounts.ts';
 import { gangs } from '../../safety/starts/judgeGangs.ts';
 import { holds } from '../../safety/starts/judgeHolds.ts';
 import { viewsOf } from './decisionViews.ts';
@@ -178,7 +183,7 @@ export class Referee {
     const pod = after.pods.find((candidate) => candidate.name === name);
     const job = pod && ownerOf(after, pod);
     if (pod === undefined || job === undefined) return;
-    const scene = dropping(after, (other) => other === pod);
+    const scene = without(after, [pod]);
     const launch = { ...this.#moment(scene), job, pod };
     this.findings.push(...this.#ask(`Pod ${name}`, ({ onLaunch }) => onLaunch?.(launch)));
     this.#past.launches.push({ job, name, node: pod.node, scene, recent: this.#watch.recent });
