@@ -2,8 +2,8 @@ import { expect, test } from '@jest/globals';
 import type { KubeApi } from '../../common/ports/kubeApi.ts';
 import { ADHOC_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { job, nodes, quota, reclaiming, role, Trial } from '../support/trial.ts';
+import { sum } from './model/facts/amounts.ts';
 import { readCluster } from './model/observed/cluster.ts';
-import { sum } from './safety/facts/amounts.ts';
 import { Stage } from './stage.ts';
 
 const LAG_MS = 300;

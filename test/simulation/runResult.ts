@@ -1,5 +1,5 @@
+import type { CaseCounts } from './model/cases.ts';
 import type { Violation } from './oracles.ts';
-import type { CaseCounts } from './safety/cases.ts';
 
 export interface RunResult {
   readonly seed: string;

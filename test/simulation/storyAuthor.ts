@@ -1,6 +1,6 @@
 import type { Rng } from '../../common/ports/rng.ts';
 import type { Change, NodePlan } from './model/changes.ts';
-import { sum } from './safety/facts/amounts.ts';
+import { sum } from './model/facts/amounts.ts';
 
 /** Returns the name of the Role, Quota or namespace for a role's path. */
 export const objectName = (path: string): string => path.replaceAll('/', '-');

@@ -1,8 +1,8 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import { PreemptionPasses } from '../../operator/src/scheduler/passes/preemptionPasses.ts';
+import { Facts } from './model/facts/facts.ts';
 import { runOne } from './runOne.ts';
-import { Facts } from './safety/facts/facts.ts';
 import { SCENARIOS, type ScenarioName } from './scenarios.ts';
 import { Shop } from './shop.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { CONTROLLER_REVISIONS, PODS } from '../../common/schema/kubeKinds.ts';
-import { isOperator } from './safety/facts/podRecord.ts';
+import { isOperator } from './model/facts/podRecord.ts';
 import { imageOf, Shop } from './shop.ts';
 
 const four = (image: string): readonly string[] => [image, image, image, image];

@@ -9,8 +9,8 @@ import { type Offer, PretendFramework } from '../../support/pretendFramework.ts'
 import { JOB_ANNOTATION } from '../frameworkJobs.ts';
 import { jobNameOf } from '../guests/guestJobs.ts';
 import { buildJobSpec, buildPodTemplate, type JobPlan } from '../model/changes.ts';
+import { type Amounts, readAmounts } from '../model/facts/amounts.ts';
 import { isTerminal, podsIn } from '../podFacts.ts';
-import { type Amounts, readAmounts } from '../safety/facts/amounts.ts';
 import type { Verdict } from '../swarm/judges/judge.ts';
 
 type Plan = Partial<JobPlan> & Pick<JobPlan, 'role' | 'cpus'>;

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { sum } from '../safety/facts/amounts.ts';
+import { sum } from '../model/facts/amounts.ts';
 import {
   digestOf,
   type Gap,

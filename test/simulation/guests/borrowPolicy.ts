@@ -7,7 +7,7 @@ import {
   withLentCpuAsLimit,
 } from '../../../operator/src/tasks/borrowerShape.ts';
 import type { Admission, FakeApiServer } from '../../support/fakeApiServer.ts';
-import { settingOf } from '../safety/facts/podRecord.ts';
+import { settingOf } from '../model/facts/podRecord.ts';
 import { isGated } from './guestFacts.ts';
 
 /** The chart counts as having the actuator while any node reports one. */

@@ -13,8 +13,8 @@ import { POD_SETS } from '../../../common/schema/mezzoKinds.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
 import type { Admission, Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { WHOLE_CONFIG } from '../../support/testOperator.ts';
+import { rolesListing } from '../model/facts/deletedRoles.ts';
 import { isMezzo, isTerminal, placeOf, podsIn, roleOf } from '../podFacts.ts';
-import { rolesListing } from '../safety/facts/deletedRoles.ts';
 
 // How the simulation reads guests. Names are spelled as users write them, and no code is shared
 // with the operator.

@@ -9,8 +9,8 @@ import {
   type ServiceJobObject,
 } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
+import { listedPools } from '../model/facts/nodePools.ts';
 import { isMezzo, isTerminal, placeOf, podsIn } from '../podFacts.ts';
-import { listedPools } from '../safety/facts/nodePools.ts';
 import {
   eventsAbout,
   guestRoleOf,

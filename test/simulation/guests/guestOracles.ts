@@ -9,11 +9,11 @@ import { isPlaceholder } from '../../../operator/src/scheduler/placeholders/rule
 import { withoutNarrowing } from '../../../sandbox/fakeApi/gatedSpec.ts';
 import { equalJson } from '../../../sandbox/fakeApi/json.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
+import { copiesIn, readAmounts, readRequests } from '../model/facts/amounts.ts';
+import { isOperator } from '../model/facts/podRecord.ts';
 import type { Finding } from '../model/finding.ts';
 import { isMezzo, isTerminal, placeOf, podKey } from '../podFacts.ts';
 import type { Books } from '../safety/check.ts';
-import { copiesIn, readAmounts, readRequests } from '../safety/facts/amounts.ts';
-import { isOperator } from '../safety/facts/podRecord.ts';
 import { hidesBehindBudget, isOverLimit } from '../safety/limits.ts';
 import {
   eventsAbout,

@@ -7,9 +7,6 @@ import {
   ROLES,
   type RoleObject,
 } from '../../../common/schema/mezzoKinds.ts';
-import type { Finding } from '../model/finding.ts';
-import { podKey } from '../podFacts.ts';
-import type { Books } from '../safety/check.ts';
 import {
   type Amounts,
   copiesIn,
@@ -21,13 +18,16 @@ import {
   readAmounts,
   readRequests,
   sum,
-} from '../safety/facts/amounts.ts';
-import { lastingRoles } from '../safety/facts/deletedRoles.ts';
-import { largest, neededMembers, waitersSince } from '../safety/facts/demand.ts';
-import { isReady } from '../safety/facts/facts.ts';
-import { borrowedBy, type PodRecord } from '../safety/facts/podRecord.ts';
-import { poolsNamedBy, type Quota, quotaIn } from '../safety/facts/quotaRules.ts';
-import { poolsWithin, totalOf } from '../safety/facts/reservations.ts';
+} from '../model/facts/amounts.ts';
+import { lastingRoles } from '../model/facts/deletedRoles.ts';
+import { largest, neededMembers, waitersSince } from '../model/facts/demand.ts';
+import { isReady } from '../model/facts/facts.ts';
+import { borrowedBy, type PodRecord } from '../model/facts/podRecord.ts';
+import { poolsNamedBy, type Quota, quotaIn } from '../model/facts/quotaRules.ts';
+import { poolsWithin, totalOf } from '../model/facts/reservations.ts';
+import type { Finding } from '../model/finding.ts';
+import { podKey } from '../podFacts.ts';
+import type { Books } from '../safety/check.ts';
 import type { StoredEvent } from './guestFacts.ts';
 import { mayHaveBeenCounted } from './isOnlyCounted.ts';
 

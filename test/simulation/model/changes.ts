@@ -21,8 +21,8 @@ import type { FrameworkHabits } from '../frameworkJobs.ts';
 import { wasAdmitted } from '../guests/guestFacts.ts';
 import { keyOf, NAMESPACE, TOLERANT_UPDATE } from '../jobs.ts';
 import { NEVER_STOPS, type NodeDefect, type SeededKubelets } from '../kubelet.ts';
-import { sum } from '../safety/facts/amounts.ts';
-import { isReadyPod } from '../safety/facts/podRecord.ts';
+import { sum } from './facts/amounts.ts';
+import { isReadyPod } from './facts/podRecord.ts';
 import { type Labels, readCluster } from './observed/cluster.ts';
 
 export const TOPOLOGY = { host: 'kubernetes.io/hostname', zone: 'topology.kubernetes.io/zone' };

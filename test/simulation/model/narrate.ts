@@ -6,8 +6,8 @@ import { formatQuantity } from '../../../common/schema/quantity.ts';
 import type { Commit } from '../../support/fakeApiServer.ts';
 import { isEvicted, isGated } from '../guests/guestFacts.ts';
 import { isLost, isTerminal, placeOf } from '../podFacts.ts';
-import { type Amounts, RESOURCES } from '../safety/facts/amounts.ts';
 import type { Change } from './changes.ts';
+import { type Amounts, RESOURCES } from './facts/amounts.ts';
 import { type Cluster, recordsOf, waitingCount } from './observed/cluster.ts';
 
 // The lines of the story that the replay of one seed prints.

@@ -1,7 +1,7 @@
 import { LABEL } from '../../../common/model/labels.ts';
 import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
-import { type Facts, isReady } from '../safety/facts/facts.ts';
-import type { PodRecord } from '../safety/facts/podRecord.ts';
+import { type Facts, isReady } from '../model/facts/facts.ts';
+import type { PodRecord } from '../model/facts/podRecord.ts';
 
 /**
  * Whether an update waits for a person, and has reason to: at least two of the nodes that its status

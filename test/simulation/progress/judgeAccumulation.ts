@@ -1,6 +1,7 @@
 // An overtaken job accumulates room and starts by `startsBy`, and a gang tries again when its
 // back-off ends.
 
+import { RESOURCES } from '../model/facts/amounts.ts';
 import { faultsOn } from '../model/fit/reference.ts';
 import { afterAdhocTasks, hasRoom, seenBy, withAccumulatedRoom } from '../model/fit/room.ts';
 import {
@@ -16,7 +17,6 @@ import {
   weightOf,
 } from '../model/observed/scene.ts';
 import { capacityOf, guarantee, used } from '../model/shares/entitlements.ts';
-import { RESOURCES } from '../safety/facts/amounts.ts';
 import { ACCUMULATE_AFTER_MS, hasCause, wouldLoseItsRoom } from '../safety/starts/judgeHolds.ts';
 import { type Moment, NOTICE_MS, type SharingOracle, START_MS } from '../swarm/judges/oracle.ts';
 

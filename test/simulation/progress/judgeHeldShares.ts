@@ -1,4 +1,5 @@
 import { isSilent } from '../frameworkJobs.ts';
+import { perResource, sum } from '../model/facts/amounts.ts';
 import { canStart, type Demand, demandsOf, isPart } from '../model/fit/demands.ts';
 import { hasRoom, isHopeless, withoutGuarantees } from '../model/fit/room.ts';
 import { chargedScene } from '../model/observed/chargedScene.ts';
@@ -7,7 +8,6 @@ import type { Rest } from '../model/observed/restScene.ts';
 import { dropping, policyBetween, type Scene, type SharedJob } from '../model/observed/scene.ts';
 import { findVictims, standingsOf, staysWithin, type View } from '../model/shares/standings.ts';
 import { viewsOf } from '../model/shares/viewsOf.ts';
-import { perResource, sum } from '../safety/facts/amounts.ts';
 import { isGuilty, type Verdict } from '../swarm/judges/judge.ts';
 import { type Protection, protectionsAgainst, reasonNotToReclaim } from './shareProtections.ts';
 

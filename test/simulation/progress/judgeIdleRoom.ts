@@ -1,4 +1,5 @@
 import { jobNameOf } from '../guests/guestJobs.ts';
+import { type PodRecord, stopIntent } from '../model/facts/podRecord.ts';
 import { canStart, type Demand, demandsOf, isFor } from '../model/fit/demands.ts';
 import { fits, outranks } from '../model/fit/reference.ts';
 import { isOpen, type LivePod, ownerOf } from '../model/observed/cluster.ts';
@@ -11,7 +12,6 @@ import {
 } from '../model/observed/restScene.ts';
 import { branch, policyBetween } from '../model/observed/scene.ts';
 import { copies } from '../model/shares/taskClasses.ts';
-import { type PodRecord, stopIntent } from '../safety/facts/podRecord.ts';
 import { firstExcuse, pronounce } from '../swarm/judges/judge.ts';
 import type { Run } from '../swarm/run.ts';
 

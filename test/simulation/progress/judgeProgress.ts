@@ -1,11 +1,5 @@
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import { habitsOf } from '../frameworkJobs.ts';
-import { consumed } from '../model/fit/books.ts';
-import { isOpen, matches } from '../model/observed/cluster.ts';
-import { objectOf, readRest, workloads } from '../model/observed/restScene.ts';
-import { branch, policyBetween } from '../model/observed/scene.ts';
-import { entitlements, used } from '../model/shares/entitlements.ts';
-import { hasEventFor } from '../safety/evictions/concerns.ts';
 import {
   copiesIn,
   isWithin,
@@ -13,11 +7,17 @@ import {
   perResource,
   readAmounts,
   sum,
-} from '../safety/facts/amounts.ts';
-import { sizeOf, waitersSince } from '../safety/facts/demand.ts';
-import { REACTION_MS } from '../safety/facts/facts.ts';
-import type { MoveClaim } from '../safety/facts/moveClaims.ts';
-import type { PodRecord } from '../safety/facts/podRecord.ts';
+} from '../model/facts/amounts.ts';
+import { sizeOf, waitersSince } from '../model/facts/demand.ts';
+import { REACTION_MS } from '../model/facts/facts.ts';
+import type { MoveClaim } from '../model/facts/moveClaims.ts';
+import type { PodRecord } from '../model/facts/podRecord.ts';
+import { consumed } from '../model/fit/books.ts';
+import { isOpen, matches } from '../model/observed/cluster.ts';
+import { objectOf, readRest, workloads } from '../model/observed/restScene.ts';
+import { branch, policyBetween } from '../model/observed/scene.ts';
+import { entitlements, used } from '../model/shares/entitlements.ts';
+import { hasEventFor } from '../safety/evictions/concerns.ts';
 import { type Judge, pronounce, type Verdict } from '../swarm/judges/judge.ts';
 import type { Run } from '../swarm/run.ts';
 import type { GangController } from '../training/story/gangController.ts';

@@ -2,6 +2,11 @@ import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { backOffEndMs } from '../frameworkJobs.ts';
 import { recordedJobOf } from '../guests/guestJobs.ts';
+import { sum } from '../model/facts/amounts.ts';
+import { Facts, isReady, REACTION_MS } from '../model/facts/facts.ts';
+import { readGang } from '../model/facts/gang.ts';
+import { isActive, type PodRecord, showsError } from '../model/facts/podRecord.ts';
+import { stuckGangLeftMs } from '../model/facts/stuckGang.ts';
 import { demandsOf, isFor } from '../model/fit/demands.ts';
 import { isOpen, ownerOf } from '../model/observed/cluster.ts';
 import {
@@ -14,11 +19,6 @@ import {
 import { placeOf } from '../podFacts.ts';
 import { watchEssential } from '../safety/evictions/judgeEssential.ts';
 import { watchThirdEvictions } from '../safety/evictions/judgeThirdEvictions.ts';
-import { sum } from '../safety/facts/amounts.ts';
-import { Facts, isReady, REACTION_MS } from '../safety/facts/facts.ts';
-import { readGang } from '../safety/facts/gang.ts';
-import { isActive, type PodRecord, showsError } from '../safety/facts/podRecord.ts';
-import { stuckGangLeftMs } from '../safety/facts/stuckGang.ts';
 import { Chronicle } from '../safety/starts/chronicle.ts';
 import { judgeBurstsAtRest } from '../safety/starts/judgeBursts.ts';
 import { isGuilty, type Judge, pronounce, type Verdict } from '../swarm/judges/judge.ts';

@@ -2,6 +2,8 @@ import { LABEL } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { CONTROLLER_REVISIONS } from '../../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
+import { type Amounts, copiesIn } from '../model/facts/amounts.ts';
+import { borrowedBy, instanceOf, type PodRecord } from '../model/facts/podRecord.ts';
 import { canStart, demandOf, roomFor } from '../model/fit/demands.ts';
 import { refusingBudgets, without } from '../model/fit/reference.ts';
 import { withoutGuarantees } from '../model/fit/room.ts';
@@ -16,8 +18,6 @@ import {
   recordOf,
 } from '../model/observed/restScene.ts';
 import { activeTasks, cpus, dropping, type SharedJob } from '../model/observed/scene.ts';
-import { type Amounts, copiesIn } from '../safety/facts/amounts.ts';
-import { borrowedBy, instanceOf, type PodRecord } from '../safety/facts/podRecord.ts';
 import { PROGRESS_DEADLINE_MS } from '../swarm/breakNextTemplate.ts';
 import type { Verdict } from '../swarm/judges/judge.ts';
 import { isPausedForDeadNodes } from './isPausedForDeadNodes.ts';

@@ -1,11 +1,11 @@
 import { isSilent } from '../frameworkJobs.ts';
 import { jobNameOf } from '../guests/guestJobs.ts';
+import { isWithin, sum } from '../model/facts/amounts.ts';
 import { burstOf, passesBursts } from '../model/fit/bursts.ts';
 import { canStart, type Demand, demandsOf } from '../model/fit/demands.ts';
 import { guaranteesIn, historyOf, type Rest, type Sampler } from '../model/observed/restScene.ts';
 import { dropping, leafOf } from '../model/observed/scene.ts';
 import { levelsOf, useSince } from '../model/shares/siblings.ts';
-import { isWithin, sum } from '../safety/facts/amounts.ts';
 import { ACCUMULATE_AFTER_MS } from '../safety/starts/judgeHolds.ts';
 import { pronounce } from '../swarm/judges/judge.ts';
 import type { Run } from '../swarm/run.ts';

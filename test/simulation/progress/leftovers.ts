@@ -11,10 +11,10 @@ import {
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../../common/schema/mezzoKinds.ts';
+import { countFinished } from '../model/facts/demand.ts';
+import { type Facts, isOpen } from '../model/facts/facts.ts';
+import { isActive, type PodRecord } from '../model/facts/podRecord.ts';
 import type { Oracle } from '../oracles.ts';
-import { countFinished } from '../safety/facts/demand.ts';
-import { type Facts, isOpen } from '../safety/facts/facts.ts';
-import { isActive, type PodRecord } from '../safety/facts/podRecord.ts';
 import type { JudgeOf } from '../swarm/run.ts';
 import { isPausedForDeadNodes } from './isPausedForDeadNodes.ts';
 

@@ -1,6 +1,7 @@
 import { DEPLOYMENTS } from '../../../common/schema/kubeKinds.ts';
 import type { DeploymentObject } from '../guests/guestFacts.ts';
 import { NAMESPACE } from '../jobs.ts';
+import { isWithin } from '../model/facts/amounts.ts';
 import { burstOf, endsBurst, passesBursts } from '../model/fit/bursts.ts';
 import { canStart, type Demand } from '../model/fit/demands.ts';
 import { ESSENTIAL, gradeOf, hasExempt } from '../model/fit/essential.ts';
@@ -21,7 +22,6 @@ import {
 } from '../model/observed/scene.ts';
 import { combinations } from '../model/shares/combinations.ts';
 import { exceeds, staysWithin, type View } from '../model/shares/standings.ts';
-import { isWithin } from '../safety/facts/amounts.ts';
 import { firstExcuse } from '../swarm/judges/judge.ts';
 import { outdatedTasks, replaceable } from './judgeServices.ts';
 

@@ -1,9 +1,9 @@
+import { namesIn, readAmounts, show, sum } from '../model/facts/amounts.ts';
+import { type Facts, REACTION_MS } from '../model/facts/facts.ts';
+import { borrowedBy, type PodRecord } from '../model/facts/podRecord.ts';
+import { totalOf } from '../model/facts/reservations.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isLaunch } from './check.ts';
-import { namesIn, readAmounts, show, sum } from './facts/amounts.ts';
-import { type Facts, REACTION_MS } from './facts/facts.ts';
-import { borrowedBy, type PodRecord } from './facts/podRecord.ts';
-import { totalOf } from './facts/reservations.ts';
 
 /**
  * Source: docs/guide/oversubscription.md. A container that Mezzo builds is limited to the memory

@@ -1,8 +1,8 @@
+import type { Facts, PodChange } from '../model/facts/facts.ts';
+import { isOperator } from '../model/facts/podRecord.ts';
+import type { Quotas } from '../model/facts/quotas.ts';
+import type { Reservations } from '../model/facts/reservations.ts';
 import type { Finding } from '../model/finding.ts';
-import type { Facts, PodChange } from './facts/facts.ts';
-import { isOperator } from './facts/podRecord.ts';
-import type { Quotas } from './facts/quotas.ts';
-import type { Reservations } from './facts/reservations.ts';
 
 /** Everything that a check may read. */
 export interface Books {

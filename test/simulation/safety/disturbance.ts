@@ -1,12 +1,12 @@
 import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import type { BudgetObject } from '../model/disruptionController.ts';
+import { isWithin } from '../model/facts/amounts.ts';
+import { outranks, type Rank, ranksOf } from '../model/facts/demand.ts';
+import { type Edit, REACTION_MS } from '../model/facts/facts.ts';
+import { isOperator, type PodRecord } from '../model/facts/podRecord.ts';
+import { hasGuarantee } from '../model/facts/quotaRules.ts';
 import { matches } from '../model/observed/cluster.ts';
 import type { Books } from './check.ts';
-import { isWithin } from './facts/amounts.ts';
-import { outranks, type Rank, ranksOf } from './facts/demand.ts';
-import { type Edit, REACTION_MS } from './facts/facts.ts';
-import { isOperator, type PodRecord } from './facts/podRecord.ts';
-import { hasGuarantee } from './facts/quotaRules.ts';
 
 /** Work for which the operator has begun something that it must finish. */
 export interface Stake {

@@ -1,12 +1,12 @@
 import { POD_SETS, type PodSetObject } from '../../../common/schema/mezzoKinds.ts';
+import { copiesIn, perResource, readAmounts, sum } from '../model/facts/amounts.ts';
+import { ranksOf } from '../model/facts/demand.ts';
+import { type Facts, REACTION_MS } from '../model/facts/facts.ts';
+import { type Gang, isPartial, readGang } from '../model/facts/gang.ts';
+import { isActive, type PodRecord, stopIntent } from '../model/facts/podRecord.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isLaunch, isStop } from './check.ts';
 import { findDisturbance } from './disturbance.ts';
-import { copiesIn, perResource, readAmounts, sum } from './facts/amounts.ts';
-import { ranksOf } from './facts/demand.ts';
-import { type Facts, REACTION_MS } from './facts/facts.ts';
-import { type Gang, isPartial, readGang } from './facts/gang.ts';
-import { isActive, type PodRecord, stopIntent } from './facts/podRecord.ts';
 import { makesWayForRollout } from './rollouts.ts';
 
 /** The operator launches or evicts all members of a gang within this time. */

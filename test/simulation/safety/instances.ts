@@ -1,8 +1,8 @@
 import { ANNOTATION } from '../../../common/model/labels.ts';
+import { type Facts, REACTION_MS } from '../model/facts/facts.ts';
+import { instanceOf, type PodRecord } from '../model/facts/podRecord.ts';
 import { podKey } from '../podFacts.ts';
 import type { Books, Check } from './check.ts';
-import { type Facts, REACTION_MS } from './facts/facts.ts';
-import { instanceOf, type PodRecord } from './facts/podRecord.ts';
 
 /** Returns what a task is the only one of: an instance of a job, or a task id of a framework. */
 function identify(record: PodRecord): string | undefined {

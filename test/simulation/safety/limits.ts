@@ -11,17 +11,17 @@ import {
   isProtectedDatabase,
   wasAdmitted,
 } from '../guests/guestFacts.ts';
+import { isWithin, namesIn, RESOURCES, type Resource, show, sum } from '../model/facts/amounts.ts';
+import { lastingRoles } from '../model/facts/deletedRoles.ts';
+import { largest, roleIn, waitersSince } from '../model/facts/demand.ts';
+import type { Facts } from '../model/facts/facts.ts';
+import { isReady, REACTION_MS } from '../model/facts/facts.ts';
+import { type PodRecord, tierCharge } from '../model/facts/podRecord.ts';
+import { type Quota, quotaIn } from '../model/facts/quotaRules.ts';
+import { poolsWithin, totalOf } from '../model/facts/reservations.ts';
+import { Vacancies } from '../model/facts/vacancies.ts';
 import { isMezzo, podKey } from '../podFacts.ts';
 import { type Books, type Check, isLaunch } from './check.ts';
-import { isWithin, namesIn, RESOURCES, type Resource, show, sum } from './facts/amounts.ts';
-import { lastingRoles } from './facts/deletedRoles.ts';
-import { largest, roleIn, waitersSince } from './facts/demand.ts';
-import type { Facts } from './facts/facts.ts';
-import { isReady, REACTION_MS } from './facts/facts.ts';
-import { type PodRecord, tierCharge } from './facts/podRecord.ts';
-import { type Quota, quotaIn } from './facts/quotaRules.ts';
-import { poolsWithin, totalOf } from './facts/reservations.ts';
-import { Vacancies } from './facts/vacancies.ts';
 
 /**
  * No launch passes a limit of its role or of a role above it: in the cluster, in its tier, or in its

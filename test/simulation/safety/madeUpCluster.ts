@@ -6,7 +6,7 @@ import { MEZZO_KINDS } from '../../support/fakeApi/mezzoKinds.ts';
 import { evictPod } from '../../support/fakeApi/podSubresources.ts';
 import { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
-import type { Lag } from './facts/facts.ts';
+import type { Lag } from '../model/facts/facts.ts';
 import { watchSafety } from './safety.ts';
 
 const keyFor = ({ namespaced }: ResourceRef, name: string) =>

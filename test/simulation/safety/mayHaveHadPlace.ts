@@ -1,5 +1,5 @@
-import type { Need } from './facts/needs.ts';
-import type { PodRecord } from './facts/podRecord.ts';
+import type { Need } from '../model/facts/needs.ts';
+import type { PodRecord } from '../model/facts/podRecord.ts';
 import { countPlaced, type Moment, mayUse } from './room.ts';
 
 /** The settings that `countPlaced` reads as they are now. */

@@ -1,9 +1,5 @@
 import type { JobObject, ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { isIrreplaceable } from '../guests/guestFacts.ts';
-import { essentialCount } from '../model/observed/cluster.ts';
-import { podKey } from '../podFacts.ts';
-import { type Books, type Check, isStop } from './check.ts';
-import { findDisturbance } from './disturbance.ts';
 import {
   type Amounts,
   copiesIn,
@@ -12,12 +8,19 @@ import {
   perResource,
   readAmounts,
   sum,
-} from './facts/amounts.ts';
-import { jobRank, neededMembers, outranks, type Rank, ranksOf, sizeOf } from './facts/demand.ts';
-import { type Facts, REACTION_MS } from './facts/facts.ts';
-import { readGang } from './facts/gang.ts';
-import { hasReclaim } from './facts/hasReclaim.ts';
-import type { MoveClaim } from './facts/moveClaims.ts';
+} from '../model/facts/amounts.ts';
+import {
+  jobRank,
+  neededMembers,
+  outranks,
+  type Rank,
+  ranksOf,
+  sizeOf,
+} from '../model/facts/demand.ts';
+import { type Facts, REACTION_MS } from '../model/facts/facts.ts';
+import { readGang } from '../model/facts/gang.ts';
+import { hasReclaim } from '../model/facts/hasReclaim.ts';
+import type { MoveClaim } from '../model/facts/moveClaims.ts';
 import {
   instanceOf,
   isActive,
@@ -25,8 +28,12 @@ import {
   isServing,
   type PodRecord,
   settingOf,
-} from './facts/podRecord.ts';
-import { totalOf } from './facts/reservations.ts';
+} from '../model/facts/podRecord.ts';
+import { totalOf } from '../model/facts/reservations.ts';
+import { essentialCount } from '../model/observed/cluster.ts';
+import { podKey } from '../podFacts.ts';
+import { type Books, type Check, isStop } from './check.ts';
+import { findDisturbance } from './disturbance.ts';
 
 const HOUR_MS = 3_600_000;
 /** The waiting task and the new tasks start within this time after the old ones have ended. */

@@ -1,10 +1,10 @@
 import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
+import { copiesIn, isWithin, namesIn, readAmounts } from '../model/facts/amounts.ts';
+import { largest, ranksOf, type Waiter, waitersSince } from '../model/facts/demand.ts';
+import { type Edit, type Facts, isOpen, REACTION_MS } from '../model/facts/facts.ts';
+import type { PodRecord } from '../model/facts/podRecord.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isLaunch } from './check.ts';
-import { copiesIn, isWithin, namesIn, readAmounts } from './facts/amounts.ts';
-import { largest, ranksOf, type Waiter, waitersSince } from './facts/demand.ts';
-import { type Edit, type Facts, isOpen, REACTION_MS } from './facts/facts.ts';
-import type { PodRecord } from './facts/podRecord.ts';
 
 // A blocked workload keeps its place in the queue: when a limit rises or a Role is created, no task
 // starts in the place of a higher priority of its role that was blocked with it.

@@ -1,15 +1,21 @@
 import { hasOtherScheduler, isGated } from '../guests/guestFacts.ts';
+import { copiesIn, isWithin, namesIn } from '../model/facts/amounts.ts';
+import { type Facts, REACTION_MS } from '../model/facts/facts.ts';
+import { readGang } from '../model/facts/gang.ts';
+import { toShape } from '../model/facts/needs.ts';
+import { listedPools } from '../model/facts/nodePools.ts';
+import {
+  instanceOf,
+  isActive,
+  type PodRecord,
+  settingOf,
+  stopIntent,
+} from '../model/facts/podRecord.ts';
+import { type Quota, quotasIn } from '../model/facts/quotaRules.ts';
 import { nodeFaults } from '../model/fit/reference.ts';
 import { type Job, matches, poolOf, readAgent, readJob } from '../model/observed/cluster.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isLaunch } from './check.ts';
-import { copiesIn, isWithin, namesIn } from './facts/amounts.ts';
-import { type Facts, REACTION_MS } from './facts/facts.ts';
-import { readGang } from './facts/gang.ts';
-import { toShape } from './facts/needs.ts';
-import { listedPools } from './facts/nodePools.ts';
-import { instanceOf, isActive, type PodRecord, settingOf, stopIntent } from './facts/podRecord.ts';
-import { type Quota, quotasIn } from './facts/quotaRules.ts';
 
 interface Admission {
   readonly record: PodRecord;

@@ -8,12 +8,12 @@ import {
   type ReservationObject,
   type ServiceJobObject,
 } from '../../../common/schema/mezzoKinds.ts';
+import { isReady, REACTION_MS } from '../model/facts/facts.ts';
+import { instanceOf, isActive, type PodRecord, stopIntent } from '../model/facts/podRecord.ts';
 import { refusingBudgets } from '../model/fit/reference.ts';
 import { recordOf } from '../model/observed/restScene.ts';
 import { firstExcuse, pronounce } from '../swarm/judges/judge.ts';
 import type { JudgeOf } from '../swarm/run.ts';
-import { isReady, REACTION_MS } from './facts/facts.ts';
-import { instanceOf, isActive, type PodRecord, stopIntent } from './facts/podRecord.ts';
 
 const agentsOf = (object: unknown) =>
   (object as ReservationObject | undefined)?.status?.agents ?? [];

@@ -1,8 +1,8 @@
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { DEPLOYMENTS, REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
 import { type DeploymentObject, isRunning } from '../guests/guestFacts.ts';
-import type { Facts } from './facts/facts.ts';
-import { deploymentOf, type PodRecord } from './facts/podRecord.ts';
+import type { Facts } from '../model/facts/facts.ts';
+import { deploymentOf, type PodRecord } from '../model/facts/podRecord.ts';
 
 const MAX_DEADLINE_SECONDS = 600;
 

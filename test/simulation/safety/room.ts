@@ -1,4 +1,20 @@
 import { RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import {
+  type Amounts,
+  copiesIn,
+  isWithin,
+  namesIn,
+  perResource,
+  type Resource,
+  sum,
+} from '../model/facts/amounts.ts';
+import { largest } from '../model/facts/demand.ts';
+import { hasReclaim } from '../model/facts/hasReclaim.ts';
+import type { Need } from '../model/facts/needs.ts';
+import type { NodePool } from '../model/facts/nodePools.ts';
+import { isActive, type PodRecord } from '../model/facts/podRecord.ts';
+import { guaranteedBelow, type Quota, quotasIn } from '../model/facts/quotaRules.ts';
+import { totalOf } from '../model/facts/reservations.ts';
 import { fits, nodeFaults, withTask } from '../model/fit/reference.ts';
 import {
   type Agent,
@@ -12,22 +28,6 @@ import {
   readReservation,
 } from '../model/observed/cluster.ts';
 import type { Books } from './check.ts';
-import {
-  type Amounts,
-  copiesIn,
-  isWithin,
-  namesIn,
-  perResource,
-  type Resource,
-  sum,
-} from './facts/amounts.ts';
-import { largest } from './facts/demand.ts';
-import { hasReclaim } from './facts/hasReclaim.ts';
-import type { Need } from './facts/needs.ts';
-import type { NodePool } from './facts/nodePools.ts';
-import { isActive, type PodRecord } from './facts/podRecord.ts';
-import { guaranteedBelow, type Quota, quotasIn } from './facts/quotaRules.ts';
-import { totalOf } from './facts/reservations.ts';
 
 // Whether waiting work has room. `countPlaced` answers for one state, and `surelyFits` for every
 // state that the operator can have seen. Both take the placement rules from `model/fit/reference.ts`.

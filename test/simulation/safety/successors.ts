@@ -2,18 +2,25 @@ import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../common/schema/mezzoKinds.ts';
 import { habitsOf, WARNING_MS } from '../frameworkJobs.ts';
+import {
+  copiesIn,
+  isWithin,
+  namesIn,
+  type Resource,
+  readAmounts,
+  sum,
+} from '../model/facts/amounts.ts';
+import { ranksOf, sizeOf } from '../model/facts/demand.ts';
+import { type Facts, REACTION_MS } from '../model/facts/facts.ts';
+import { hasReclaim } from '../model/facts/hasReclaim.ts';
+import { instanceOf, isActive, type PodRecord, stopIntent } from '../model/facts/podRecord.ts';
+import type { Quota } from '../model/facts/quotaRules.ts';
+import { totalOf } from '../model/facts/reservations.ts';
+import type { Versions } from '../model/facts/versions.ts';
 import { essentialCount } from '../model/observed/cluster.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isStop } from './check.ts';
 import { findDisturbance } from './disturbance.ts';
-import { copiesIn, isWithin, namesIn, type Resource, readAmounts, sum } from './facts/amounts.ts';
-import { ranksOf, sizeOf } from './facts/demand.ts';
-import { type Facts, REACTION_MS } from './facts/facts.ts';
-import { hasReclaim } from './facts/hasReclaim.ts';
-import { instanceOf, isActive, type PodRecord, stopIntent } from './facts/podRecord.ts';
-import type { Quota } from './facts/quotaRules.ts';
-import { totalOf } from './facts/reservations.ts';
-import type { Versions } from './facts/versions.ts';
 
 /** The room of a stopped instance is held for 10 to 15 s after its end. */
 const PATIENCE_MS = 20_000;

@@ -6,23 +6,23 @@ import { habitsOf, onlyReclaims } from '../frameworkJobs.ts';
 import { isEvicted, isOfService, rolloutSizeOf } from '../guests/guestFacts.ts';
 import { heldRoomIn } from '../guests/rolloutFacts.ts';
 import { type BudgetObject } from '../model/disruptionController.ts';
-import { matches, readPod } from '../model/observed/cluster.ts';
-import { podKey } from '../podFacts.ts';
-import { type Books, type Check, isStop } from './check.ts';
-import { copiesIn, isWithin, RESOURCES, sum } from './facts/amounts.ts';
-import { outranks, type Rank, ranksOf, roleIn } from './facts/demand.ts';
-import { type Facts, REACTION_MS } from './facts/facts.ts';
-import { readGang } from './facts/gang.ts';
-import { type Need, needsSince } from './facts/needs.ts';
+import { copiesIn, isWithin, RESOURCES, sum } from '../model/facts/amounts.ts';
+import { outranks, type Rank, ranksOf, roleIn } from '../model/facts/demand.ts';
+import { type Facts, REACTION_MS } from '../model/facts/facts.ts';
+import { readGang } from '../model/facts/gang.ts';
+import { type Need, needsSince } from '../model/facts/needs.ts';
 import {
   deploymentOf,
   isActive,
   type PodRecord,
   settingOf,
   stopIntent,
-} from './facts/podRecord.ts';
-import { hasGuarantee, type Quota, readQuota } from './facts/quotaRules.ts';
-import { stuckGangLeftMs } from './facts/stuckGang.ts';
+} from '../model/facts/podRecord.ts';
+import { hasGuarantee, type Quota, readQuota } from '../model/facts/quotaRules.ts';
+import { stuckGangLeftMs } from '../model/facts/stuckGang.ts';
+import { matches, readPod } from '../model/observed/cluster.ts';
+import { podKey } from '../podFacts.ts';
+import { type Books, type Check, isStop } from './check.ts';
 import { hidesBehindBudget, isOverLimit, repaysForOther, yieldsToDaemon } from './limits.ts';
 import { mayHaveHadPlace } from './mayHaveHadPlace.ts';
 import { makesWayForRollout } from './rollouts.ts';

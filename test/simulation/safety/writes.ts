@@ -14,16 +14,10 @@ import {
 import { timestamp } from '../../../sandbox/fakeApi/objectRules.ts';
 import { isRunning } from '../guests/guestFacts.ts';
 import { jobNameOf } from '../guests/guestJobs.ts';
-import { isDeselected } from '../model/observed/perAgent.ts';
-import { cronTargetOf, type Oracle } from '../oracles.ts';
-import { slotOf } from '../podFacts.ts';
-import { leavesRoom } from '../progress/leftovers.ts';
-import { firstExcuse, pronounce } from '../swarm/judges/judge.ts';
-import type { JudgeOf, Run } from '../swarm/run.ts';
-import { type Amounts, isWithin, namesIn, readRequests } from './facts/amounts.ts';
-import { revisionOf } from './facts/demand.ts';
-import { Facts, isOpen, REACTION_MS } from './facts/facts.ts';
-import { readGang } from './facts/gang.ts';
+import { type Amounts, isWithin, namesIn, readRequests } from '../model/facts/amounts.ts';
+import { revisionOf } from '../model/facts/demand.ts';
+import { Facts, isOpen, REACTION_MS } from '../model/facts/facts.ts';
+import { readGang } from '../model/facts/gang.ts';
 import {
   hasFinished,
   instanceOf,
@@ -32,7 +26,13 @@ import {
   isServing,
   type PodRecord,
   stopIntent,
-} from './facts/podRecord.ts';
+} from '../model/facts/podRecord.ts';
+import { isDeselected } from '../model/observed/perAgent.ts';
+import { cronTargetOf, type Oracle } from '../oracles.ts';
+import { slotOf } from '../podFacts.ts';
+import { leavesRoom } from '../progress/leftovers.ts';
+import { firstExcuse, pronounce } from '../swarm/judges/judge.ts';
+import type { JudgeOf, Run } from '../swarm/run.ts';
 
 /** A leader creates a scheduled run within this time. */
 const CRON_MS = 20_000;

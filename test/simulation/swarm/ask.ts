@@ -10,7 +10,7 @@ import { GATE } from '../guests/guestFacts.ts';
 import { guestTemplate } from '../guests/guestPlan.ts';
 import { NAMESPACE } from '../jobs.ts';
 import { buildJobSpec } from '../model/changes.ts';
-import { sum } from '../safety/facts/amounts.ts';
+import { sum } from '../model/facts/amounts.ts';
 import { pronounce } from './judges/judge.ts';
 import type { Run } from './run.ts';
 import type { Question } from './story.ts';

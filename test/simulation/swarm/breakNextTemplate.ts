@@ -2,8 +2,8 @@ import { LABEL } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { FAILS_TO_START } from '../kubelet.ts';
-import type { Facts } from '../safety/facts/facts.ts';
-import { instanceOf } from '../safety/facts/podRecord.ts';
+import type { Facts } from '../model/facts/facts.ts';
+import { instanceOf } from '../model/facts/podRecord.ts';
 
 /** The default of `update.progressDeadlineSeconds`. */
 export const PROGRESS_DEADLINE_MS = 600_000;

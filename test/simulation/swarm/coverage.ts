@@ -11,8 +11,8 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import { type Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { hasMetDefect } from '../kubelet.ts';
+import { isReady } from '../model/facts/facts.ts';
 import { cronTargetOf } from '../oracles.ts';
-import { isReady } from '../safety/facts/facts.ts';
 import { isMoment } from './moments.ts';
 
 type Sign = (commit: Commit) => boolean;

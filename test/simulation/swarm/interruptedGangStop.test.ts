@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { isActive } from '../safety/facts/podRecord.ts';
+import { isActive } from '../model/facts/podRecord.ts';
 import { act } from './events.ts';
 import { Run } from './run.ts';
 

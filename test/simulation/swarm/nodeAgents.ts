@@ -3,7 +3,7 @@ import { NODES } from '../../../common/schema/kubeKinds.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import { AGENTS } from '../../../common/schema/mezzoKinds.ts';
 import { FakeApiServer, tolerant } from '../../support/fakeApiServer.ts';
-import { isReady } from '../safety/facts/facts.ts';
+import { isReady } from '../model/facts/facts.ts';
 
 const LENT = 'mezzo.dev/revocable-cpu';
 const REPORT_EVERY_MS = 30_000;

@@ -1,5 +1,5 @@
+import { isActive, stopIntent } from '../model/facts/podRecord.ts';
 import { refusingBudgets } from '../model/fit/reference.ts';
-import { isActive, stopIntent } from '../safety/facts/podRecord.ts';
 import { pronounce } from './judges/judge.ts';
 import type { Run } from './run.ts';
 import type { ScarceResource } from './story.ts';

@@ -1,8 +1,8 @@
 import { DaemonSet, Deployment } from '../guests/controllers.ts';
 import { guestTemplate } from '../guests/guestPlan.ts';
+import { sum } from '../model/facts/amounts.ts';
 import { refusingBudgets } from '../model/fit/reference.ts';
 import type { LivePod } from '../model/observed/cluster.ts';
-import { sum } from '../safety/facts/amounts.ts';
 import { pronounce, type Verdict } from './judges/judge.ts';
 import type { Run } from './run.ts';
 import type { OwnPod } from './story.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { Cases } from '../safety/cases.ts';
+import { Cases } from '../model/cases.ts';
 import { countPairs } from './coverage.ts';
 import { REST, wait } from './draw/author.ts';
 import { drawStory } from './draw/drawStory.ts';

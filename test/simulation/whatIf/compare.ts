@@ -3,8 +3,8 @@ import type { Operator } from '../../../operator/src/manager/operator.ts';
 import type { ImaginedManifest, WhatIf } from '../../../operator/src/whatIf/types.ts';
 import { isRunning } from '../guests/guestFacts.ts';
 import { GuestWorld } from '../guests/guestWorld.ts';
-import { sum } from '../safety/facts/amounts.ts';
-import { POD_GROUPS } from '../safety/facts/demand.ts';
+import { sum } from '../model/facts/amounts.ts';
+import { POD_GROUPS } from '../model/facts/demand.ts';
 import { type Case, generateCase, type WorkPlan } from './generate.ts';
 import { applyObject, type Written, writePolicy, writeWork } from './manifest.ts';
 

@@ -13,7 +13,7 @@ import { BatchJob, Deployment } from '../guests/controllers.ts';
 import { type GuestPlan, guestTemplate } from '../guests/guestPlan.ts';
 import type { GuestWorld } from '../guests/guestWorld.ts';
 import { buildJobSpec } from '../model/changes.ts';
-import { POD_GROUPS } from '../safety/facts/demand.ts';
+import { POD_GROUPS } from '../model/facts/demand.ts';
 import type { Case, WorkPlan } from './generate.ts';
 
 /** An object of a manifest. `work` is set if Pods come from it. */

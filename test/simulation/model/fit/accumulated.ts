@@ -1,4 +1,4 @@
-import { isWithin, perResource, RESOURCES } from '../../safety/facts/amounts.ts';
+import { isWithin, perResource, RESOURCES } from '../facts/amounts.ts';
 import type { Finding } from '../finding.ts';
 import {
   type Cluster,

@@ -1,5 +1,5 @@
-import { isWithin, type Resource, sum } from '../../safety/facts/amounts.ts';
-import { childrenOf } from '../../safety/facts/quotaRules.ts';
+import { isWithin, type Resource, sum } from '../facts/amounts.ts';
+import { childrenOf } from '../facts/quotaRules.ts';
 import {
   type Agent,
   type Cluster,

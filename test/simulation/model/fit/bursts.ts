@@ -1,6 +1,6 @@
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { habitsOf, isSilent } from '../../frameworkJobs.ts';
-import { isWithin } from '../../safety/facts/amounts.ts';
+import { isWithin } from '../facts/amounts.ts';
 import { type Job, type LivePod, poolOf } from '../observed/cluster.ts';
 import { activeTasks, leafOf, quorum, type Scene, type SharedJob } from '../observed/scene.ts';
 import { gradeOfNext, SPARE } from './essential.ts';

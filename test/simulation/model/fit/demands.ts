@@ -4,9 +4,9 @@ import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { onlyReclaims } from '../../frameworkJobs.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
-import { copiesIn, perResource, RESOURCES, readAmounts } from '../../safety/facts/amounts.ts';
 import { appOf, GangController } from '../../training/story/gangController.ts';
 import { RACK } from '../../training/story/gangPlan.ts';
+import { copiesIn, perResource, RESOURCES, readAmounts } from '../facts/amounts.ts';
 import { chargedScene } from '../observed/chargedScene.ts';
 import {
   type Agent,

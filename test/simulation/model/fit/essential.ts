@@ -1,4 +1,4 @@
-import { copiesIn } from '../../safety/facts/amounts.ts';
+import { copiesIn } from '../facts/amounts.ts';
 import {
   type Cluster,
   isActive,

@@ -1,6 +1,6 @@
 import { isGated, isProtectedDatabase, isUnplaced } from '../../guests/guestFacts.ts';
 import { jobNameOf } from '../../guests/guestJobs.ts';
-import { isOperator, type PodRecord } from '../../safety/facts/podRecord.ts';
+import { isOperator, type PodRecord } from '../facts/podRecord.ts';
 import { historyOf, type Rest } from '../observed/restScene.ts';
 import type { Scene } from '../observed/scene.ts';
 import type { Demand } from './demands.ts';

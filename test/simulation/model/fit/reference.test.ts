@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { dueByRank } from '../../progress/due/judgeDue.ts';
-import type { Quota } from '../../safety/facts/quotaRules.ts';
 import { judgeReasons } from '../../safety/reports/judgeReasons.ts';
 import { faultsOfPod } from '../../safety/starts/placementLog.ts';
+import type { Quota } from '../facts/quotaRules.ts';
 import type { Agent, Cluster, Job, LivePod, PreemptionRecord } from '../observed/cluster.ts';
 import { judgeAccumulation } from './accumulated.ts';
 import { freeRoom, legalPreemption } from './reference.ts';

@@ -1,12 +1,6 @@
 import { onlyReclaims } from '../../frameworkJobs.ts';
-import {
-  isWithin,
-  perResource,
-  RESOURCES,
-  type Resource,
-  sum,
-} from '../../safety/facts/amounts.ts';
-import { childrenOf, poolsNamedBy } from '../../safety/facts/quotaRules.ts';
+import { isWithin, perResource, RESOURCES, type Resource, sum } from '../facts/amounts.ts';
+import { childrenOf, poolsNamedBy } from '../facts/quotaRules.ts';
 import {
   type Agent,
   type Cluster,

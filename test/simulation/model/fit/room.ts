@@ -1,6 +1,6 @@
 import { isSilent } from '../../frameworkJobs.ts';
-import { isWithin, namesIn, perResource, sum } from '../../safety/facts/amounts.ts';
-import type { Quota } from '../../safety/facts/quotaRules.ts';
+import { isWithin, namesIn, perResource, sum } from '../facts/amounts.ts';
+import type { Quota } from '../facts/quotaRules.ts';
 import {
   type Agent,
   type Cluster,

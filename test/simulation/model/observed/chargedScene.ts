@@ -1,6 +1,6 @@
-import { readAmounts } from '../../safety/facts/amounts.ts';
 import { appOf } from '../../training/story/gangController.ts';
 import { type GangPlan, RACK } from '../../training/story/gangPlan.ts';
+import { readAmounts } from '../facts/amounts.ts';
 import type { LivePod } from './cluster.ts';
 import { historyOf, type Rest, recordOf } from './restScene.ts';
 import type { Scene, SharedJob } from './scene.ts';

@@ -32,21 +32,10 @@ import {
 import { guestJobs, instanceOf, jobNameOf, rolloutNodesOf } from '../../guests/guestJobs.ts';
 import { type RolloutFacts, readRollout } from '../../guests/rolloutFacts.ts';
 import { isLost, isMezzo, isTerminal, placeOf, roleOf } from '../../podFacts.ts';
-import {
-  type Amounts,
-  perResource,
-  type Resource,
-  readAmounts,
-  sum,
-} from '../../safety/facts/amounts.ts';
-import {
-  DEFAULT_POOL,
-  type NodePool,
-  poolFor,
-  poolsRequiredBy,
-} from '../../safety/facts/nodePools.ts';
-import { type Quota, quotasIn, readQuota } from '../../safety/facts/quotaRules.ts';
 import type { BudgetObject } from '../disruptionController.ts';
+import { type Amounts, perResource, type Resource, readAmounts, sum } from '../facts/amounts.ts';
+import { DEFAULT_POOL, type NodePool, poolFor, poolsRequiredBy } from '../facts/nodePools.ts';
+import { type Quota, quotasIn, readQuota } from '../facts/quotaRules.ts';
 
 // The cluster as the reference sees it. It is read from specs, Nodes and Pods. The operator's
 // statuses are included only as claims, which the judges check.

@@ -14,7 +14,7 @@ import { asJobCommit } from '../../frameworkJobs.ts';
 import { isActive, isEvicted, isOfService, wasAdmitted } from '../../guests/guestFacts.ts';
 import { jobNameOf } from '../../guests/guestJobs.ts';
 import { heldRoomIn } from '../../guests/rolloutFacts.ts';
-import { type Amounts, perResource, readRequests } from '../../safety/facts/amounts.ts';
+import { type Amounts, perResource, readRequests } from '../facts/amounts.ts';
 import type { Finding } from '../finding.ts';
 import { heldByJob } from '../fit/books.ts';
 import { type Cluster, type Job, type LivePod, readCluster } from './cluster.ts';

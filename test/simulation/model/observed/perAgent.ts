@@ -1,6 +1,6 @@
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { type Facts, REACTION_MS } from '../../safety/facts/facts.ts';
-import { hasFinished, type PodRecord } from '../../safety/facts/podRecord.ts';
+import { type Facts, REACTION_MS } from '../facts/facts.ts';
+import { hasFinished, type PodRecord } from '../facts/podRecord.ts';
 import { nodeFaults } from '../fit/reference.ts';
 import { type Agent, matches } from './cluster.ts';
 import type { Scene, SharedJob } from './scene.ts';

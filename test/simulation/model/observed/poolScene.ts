@@ -1,6 +1,6 @@
-import { isWithin, perResource, sum } from '../../safety/facts/amounts.ts';
-import type { NodePool } from '../../safety/facts/nodePools.ts';
-import { quotasIn } from '../../safety/facts/quotaRules.ts';
+import { isWithin, perResource, sum } from '../facts/amounts.ts';
+import type { NodePool } from '../facts/nodePools.ts';
+import { quotasIn } from '../facts/quotaRules.ts';
 import { nodeFaults } from '../fit/reference.ts';
 import { domainOf } from '../fit/room.ts';
 import { copies } from '../shares/taskClasses.ts';

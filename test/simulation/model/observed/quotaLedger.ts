@@ -1,22 +1,10 @@
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
-import {
-  type Amounts,
-  isWithin,
-  RESOURCES,
-  type Resource,
-  sum,
-} from '../../safety/facts/amounts.ts';
-import {
-  isRefused,
-  poolsNamedBy,
-  type Quota,
-  quotaIn,
-  readQuota,
-} from '../../safety/facts/quotaRules.ts';
+import { type Amounts, isWithin, RESOURCES, type Resource, sum } from '../facts/amounts.ts';
+import { isRefused, poolsNamedBy, type Quota, quotaIn, readQuota } from '../facts/quotaRules.ts';
 import { consumed, heldByTier } from '../fit/books.ts';
 import { type Cluster, isOpen, onlyPool, waitingCount } from './cluster.ts';
 
-// Decides from the specs which Quotas are in effect, by the rules of `safety/facts/quotaRules.ts`.
+// Decides from the specs which Quotas are in effect, by the rules of `model/facts/quotaRules.ts`.
 
 /** The operator may judge a Quota by figures of this age. */
 const NOTICE_MS = 1500;

@@ -15,9 +15,10 @@ import { frameworkJobs } from '../../frameworkJobs.ts';
 import { isActive } from '../../guests/guestFacts.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { FAILS_TO_START } from '../../kubelet.ts';
-import { namesIn } from '../../safety/facts/amounts.ts';
-import { countFinished } from '../../safety/facts/demand.ts';
-import type { Facts } from '../../safety/facts/facts.ts';
+import type { Run } from '../../swarm/run.ts';
+import { namesIn } from '../facts/amounts.ts';
+import { countFinished } from '../facts/demand.ts';
+import type { Facts } from '../facts/facts.ts';
 import {
   borrowedBy,
   hasFinished,
@@ -25,9 +26,8 @@ import {
   type PodRecord,
   tierCharge,
   writtenGangSize,
-} from '../../safety/facts/podRecord.ts';
-import { readQuota } from '../../safety/facts/quotaRules.ts';
-import type { Run } from '../../swarm/run.ts';
+} from '../facts/podRecord.ts';
+import { readQuota } from '../facts/quotaRules.ts';
 import type { Job, LivePod } from './cluster.ts';
 import { withPerAgentJob } from './perAgent.ts';
 import {

@@ -1,12 +1,7 @@
 import { instanceOf as numberOf } from '../../guests/guestJobs.ts';
-import { copiesIn, perResource, sum } from '../../safety/facts/amounts.ts';
-import { type Facts, REACTION_MS } from '../../safety/facts/facts.ts';
-import {
-  hasFinished,
-  instanceOf,
-  type PodRecord,
-  showsError,
-} from '../../safety/facts/podRecord.ts';
+import { copiesIn, perResource, sum } from '../facts/amounts.ts';
+import { type Facts, REACTION_MS } from '../facts/facts.ts';
+import { hasFinished, instanceOf, type PodRecord, showsError } from '../facts/podRecord.ts';
 import { fits } from '../fit/reference.ts';
 import { type Agent, type Cluster, type Job, waitingCount } from './cluster.ts';
 import { historyOf, objectOf, type Rest } from './restScene.ts';

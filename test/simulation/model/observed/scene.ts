@@ -2,7 +2,7 @@ import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { AdhocJobObject, RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { isSilent } from '../../frameworkJobs.ts';
-import { type Amounts, isWithin } from '../../safety/facts/amounts.ts';
+import { type Amounts, isWithin } from '../facts/amounts.ts';
 import { type Cluster, isActive, isOpen, type Job, type LivePod, waitingCount } from './cluster.ts';
 
 // The cluster of the untidy scenario, with the fields that concern sharing.

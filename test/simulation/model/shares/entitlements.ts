@@ -1,4 +1,4 @@
-import { isWithin, perResource, RESOURCES, sum } from '../../safety/facts/amounts.ts';
+import { isWithin, perResource, RESOURCES, sum } from '../facts/amounts.ts';
 import { isHopeless } from '../fit/room.ts';
 import { isActive, type LivePod, ownerOf } from '../observed/cluster.ts';
 import {

@@ -1,4 +1,4 @@
-import { isWithin, perResource, type Resource, sum } from '../../safety/facts/amounts.ts';
+import { isWithin, perResource, type Resource, sum } from '../facts/amounts.ts';
 import { reservationsOn } from '../fit/books.ts';
 import { type Agent, type LivePod, poolOf } from '../observed/cluster.ts';
 import type { Scene } from '../observed/scene.ts';

@@ -1,5 +1,5 @@
-import { isWithin, perResource, RESOURCES } from '../../safety/facts/amounts.ts';
-import { quotaIn } from '../../safety/facts/quotaRules.ts';
+import { isWithin, perResource, RESOURCES } from '../facts/amounts.ts';
+import { quotaIn } from '../facts/quotaRules.ts';
 import { isActive, matches, onlyPool, poolOf } from '../observed/cluster.ts';
 import { DEFAULT_POLICY, lineage, type Role, type Scene } from '../observed/scene.ts';
 import { combinations } from './combinations.ts';

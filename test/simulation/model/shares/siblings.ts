@@ -1,4 +1,4 @@
-import { isWithin, type Resource, sum } from '../../safety/facts/amounts.ts';
+import { isWithin, type Resource, sum } from '../facts/amounts.ts';
 import type { Rest } from '../observed/restScene.ts';
 import { leafOf, lineage, ROOT } from '../observed/scene.ts';
 

@@ -1,5 +1,5 @@
 import { memoize } from '../../../../common/model/memo.ts';
-import { RESOURCES, sum } from '../../safety/facts/amounts.ts';
+import { RESOURCES, sum } from '../facts/amounts.ts';
 import {
   ESSENTIAL,
   EXEMPT,

@@ -1,4 +1,4 @@
-import { type Amounts, perResource, RESOURCES, sum } from '../../safety/facts/amounts.ts';
+import { type Amounts, perResource, RESOURCES, sum } from '../facts/amounts.ts';
 import { EXEMPT } from '../fit/essential.ts';
 import type { LivePod } from '../observed/cluster.ts';
 import { quorum, type SharedJob } from '../observed/scene.ts';

@@ -1,6 +1,6 @@
-import { RESOURCES, sum } from '../../safety/facts/amounts.ts';
 import { pronounce } from '../../swarm/judges/judge.ts';
 import type { Run } from '../../swarm/run.ts';
+import { RESOURCES, sum } from '../facts/amounts.ts';
 import { type Rest, readRest } from '../observed/restScene.ts';
 import { leafOf, lineage, ROOT, type Scene, weightOf } from '../observed/scene.ts';
 import { combinations } from './combinations.ts';

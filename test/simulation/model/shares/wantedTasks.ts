@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { equalJson } from '../../../../common/model/hash.ts';
 import { isSilent } from '../../frameworkJobs.ts';
-import { isWithin, sum } from '../../safety/facts/amounts.ts';
-import { quotasIn } from '../../safety/facts/quotaRules.ts';
+import { isWithin, sum } from '../facts/amounts.ts';
+import { quotasIn } from '../facts/quotaRules.ts';
 import { fits, nodeFaults, withTask } from '../fit/reference.ts';
 import { domainOf, withoutGuarantees } from '../fit/room.ts';
 import {

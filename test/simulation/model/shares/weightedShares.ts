@@ -6,7 +6,7 @@ import {
   type Resource,
   readAmounts,
   sum,
-} from '../../safety/facts/amounts.ts';
+} from '../facts/amounts.ts';
 import { silentRoles } from '../fit/room.ts';
 import { onlyPool } from '../observed/cluster.ts';
 import { agentsIn, isProduction, placesOn, usablePools } from '../observed/poolScene.ts';

@@ -1,4 +1,5 @@
 import { onlyReclaims, WARNING_MS } from '../../frameworkJobs.ts';
+import { isWithin } from '../../model/facts/amounts.ts';
 import { burstOf, passesBursts } from '../../model/fit/bursts.ts';
 import { canStart, demandsOf } from '../../model/fit/demands.ts';
 import { type LivePod, ownerOf } from '../../model/observed/cluster.ts';
@@ -10,7 +11,6 @@ import {
   policyBetween,
   waitingJobs,
 } from '../../model/observed/scene.ts';
-import { isWithin } from '../../safety/facts/amounts.ts';
 import { MAX_WAIT_SECONDS } from '../../swarm/draw/platform.ts';
 import { SLACK_SECONDS } from '../../swarm/judges/oracle.ts';
 import { mayMoveFor } from './rightsAtRest.ts';

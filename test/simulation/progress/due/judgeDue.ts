@@ -1,3 +1,4 @@
+import type { Cases } from '../../model/cases.ts';
 import type { Finding } from '../../model/finding.ts';
 import { canStart, type Demand, demandsOf } from '../../model/fit/demands.ts';
 import { gradeOfNext, SPARE } from '../../model/fit/essential.ts';
@@ -8,7 +9,6 @@ import type { SharedJob } from '../../model/observed/scene.ts';
 import { entitlements } from '../../model/shares/entitlements.ts';
 import { hasPlainShares } from '../../model/shares/plainShares.ts';
 import { withExtremeFactors } from '../../model/shares/usageHistory.ts';
-import type { Cases } from '../../safety/cases.ts';
 import type { Verdict } from '../../swarm/judges/judge.ts';
 import type { Suspicion } from '../../swarm/judges/oracle.ts';
 import { judgeRollout, replaceable } from '../judgeServices.ts';

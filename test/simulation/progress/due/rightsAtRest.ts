@@ -1,4 +1,7 @@
 import { isSilent } from '../../frameworkJobs.ts';
+import { isWithin, namesIn, sum } from '../../model/facts/amounts.ts';
+import type { Facts } from '../../model/facts/facts.ts';
+import { isServing, type PodRecord } from '../../model/facts/podRecord.ts';
 import { consumed } from '../../model/fit/books.ts';
 import {
   canStart,
@@ -31,9 +34,6 @@ import {
   workloads,
 } from '../../model/observed/restScene.ts';
 import { activeTasks, branch, hasKnownSize, type Scene } from '../../model/observed/scene.ts';
-import { isWithin, namesIn, sum } from '../../safety/facts/amounts.ts';
-import type { Facts } from '../../safety/facts/facts.ts';
-import { isServing, type PodRecord } from '../../safety/facts/podRecord.ts';
 import { isMovable } from '../../safety/moves.ts';
 import { outdatedTasks } from '../judgeServices.ts';
 import type { WaitingAtRest } from './waiting.ts';

@@ -1,4 +1,6 @@
 import { isSilent } from '../../frameworkJobs.ts';
+import { isWithin } from '../../model/facts/amounts.ts';
+import { poolsNamedBy, quotasIn } from '../../model/facts/quotaRules.ts';
 import { breaksBurst } from '../../model/fit/bursts.ts';
 import { hasExempt, isKeptWithinShare, reportsKeptVictim } from '../../model/fit/essential.ts';
 import { outranks } from '../../model/fit/reference.ts';
@@ -21,8 +23,6 @@ import { readingsOf } from '../../model/shares/readings.ts';
 import { coversInForce, isKeptFromTier } from '../../model/shares/standings.ts';
 import { roomFor } from '../../model/shares/taskClasses.ts';
 import { doubtAbout, mainResource, shareOf, shownIn } from '../../model/shares/weightedShares.ts';
-import { isWithin } from '../../safety/facts/amounts.ts';
-import { poolsNamedBy, quotasIn } from '../../safety/facts/quotaRules.ts';
 import { victimsFor } from './rightsByShares.ts';
 import type { WaitingInPool } from './waiting.ts';
 

@@ -1,3 +1,4 @@
+import type { Cases } from '../../model/cases.ts';
 import { withHoldsAgainst } from '../../model/fit/accumulated.ts';
 import { canStart, type Demand, isFor } from '../../model/fit/demands.ts';
 import { freeRoom, outranks } from '../../model/fit/reference.ts';
@@ -26,7 +27,6 @@ import {
   type SharedJob,
 } from '../../model/observed/scene.ts';
 import type { View } from '../../model/shares/standings.ts';
-import type { Cases } from '../../safety/cases.ts';
 import type { Past } from '../../swarm/judges/oracle.ts';
 
 // The work that waits, as each reference sees it, and where it fits. All ask `model/fit/reference.ts`

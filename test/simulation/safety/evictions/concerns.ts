@@ -1,11 +1,11 @@
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
+import type { PodRecord } from '../../model/facts/podRecord.ts';
 import { neverStarts } from '../../model/observed/restScene.ts';
 import type { Run } from '../../swarm/run.ts';
 import type { Event } from '../../swarm/story.ts';
 import { findDisturbance } from '../disturbance.ts';
-import type { PodRecord } from '../facts/podRecord.ts';
 
 /** A preemption or move. Only what concerns it can excuse its failure. */
 export interface Attempt {

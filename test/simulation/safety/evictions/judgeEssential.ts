@@ -4,6 +4,9 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { asJobCommit } from '../../frameworkJobs.ts';
 import { guestJobs, isLaunch, jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { readRollout } from '../../guests/rolloutFacts.ts';
+import { copiesIn, isWithin, namesIn } from '../../model/facts/amounts.ts';
+import { instanceOf, type PodRecord, stopIntent } from '../../model/facts/podRecord.ts';
+import type { Quota } from '../../model/facts/quotaRules.ts';
 import { unmet } from '../../model/fit/books.ts';
 import { canStart, demandOf, demandsOf, isPart, sparesFor } from '../../model/fit/demands.ts';
 import {
@@ -37,9 +40,6 @@ import { dropping, heldPlaces, policyBetween, type Scene } from '../../model/obs
 import { hasRules } from '../../model/shares/plainShares.ts';
 import { firstExcuse, pronounce, type Verdict } from '../../swarm/judges/judge.ts';
 import type { Run } from '../../swarm/run.ts';
-import { copiesIn, isWithin, namesIn } from '../facts/amounts.ts';
-import { instanceOf, type PodRecord, stopIntent } from '../facts/podRecord.ts';
-import type { Quota } from '../facts/quotaRules.ts';
 
 // Judges what may not be done to essential tasks.
 // Source: docs/concepts/preemption.md.

@@ -1,6 +1,8 @@
 // A victim is above its guarantee and its share, and the taker ends no better off than the victim
 // was. Evictions end while demand is fixed.
 
+import type { Cases } from '../../model/cases.ts';
+import { isWithin, RESOURCES, type Resource } from '../../model/facts/amounts.ts';
 import { mayDisplace, without } from '../../model/fit/reference.ts';
 import { placing } from '../../model/fit/room.ts';
 import { type LivePod, onlyPool, ownerOf } from '../../model/observed/cluster.ts';
@@ -18,8 +20,6 @@ import { capacityOf, guarantee, used } from '../../model/shares/entitlements.ts'
 import { roomFor } from '../../model/shares/taskClasses.ts';
 import { doubtAbout, limitOf, shareOf } from '../../model/shares/weightedShares.ts';
 import type { Decision, SharingOracle } from '../../swarm/judges/oracle.ts';
-import type { Cases } from '../cases.ts';
-import { isWithin, RESOURCES, type Resource } from '../facts/amounts.ts';
 import { judgePolicy, reclaim as reclaimInCluster } from './judgeReclaim.ts';
 
 /** Whether the owner's role holds no more than its own guarantee, which the taker has no part in. */

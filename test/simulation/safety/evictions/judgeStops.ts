@@ -10,20 +10,20 @@ import { asJobCommit, habitsOf, isSilent } from '../../frameworkJobs.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { hasMetDefect } from '../../kubelet.ts';
 import { type BudgetObject, SYNC_DELAY_MS } from '../../model/disruptionController.ts';
-import { isOpen, matches, type PreemptionRecord, recordsOf } from '../../model/observed/cluster.ts';
-import { isDeselected } from '../../model/observed/perAgent.ts';
-import { workloads } from '../../model/observed/restScene.ts';
-import { firstExcuse, type Judge, pronounce } from '../../swarm/judges/judge.ts';
-import type { Run } from '../../swarm/run.ts';
-import { Facts, isReady, REACTION_MS } from '../facts/facts.ts';
-import { readGang } from '../facts/gang.ts';
+import { Facts, isReady, REACTION_MS } from '../../model/facts/facts.ts';
+import { readGang } from '../../model/facts/gang.ts';
 import {
   deploymentOf,
   isOperator,
   isServing,
   type PodRecord,
   stopIntent,
-} from '../facts/podRecord.ts';
+} from '../../model/facts/podRecord.ts';
+import { isOpen, matches, type PreemptionRecord, recordsOf } from '../../model/observed/cluster.ts';
+import { isDeselected } from '../../model/observed/perAgent.ts';
+import { workloads } from '../../model/observed/restScene.ts';
+import { firstExcuse, type Judge, pronounce } from '../../swarm/judges/judge.ts';
+import type { Run } from '../../swarm/run.ts';
 import { hasBrokenNodes } from '../starts/judgeBrokenNodes.ts';
 import { awaitsHangingPod, hasEventFor } from './concerns.ts';
 

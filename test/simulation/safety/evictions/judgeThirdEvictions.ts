@@ -1,14 +1,14 @@
 import { jobNameOf } from '../../guests/guestJobs.ts';
 import { hasMetDefect } from '../../kubelet.ts';
+import { copiesIn, sum } from '../../model/facts/amounts.ts';
+import { countFinished } from '../../model/facts/demand.ts';
+import type { Facts } from '../../model/facts/facts.ts';
+import { instanceOf, isActive, type PodRecord, stopIntent } from '../../model/facts/podRecord.ts';
 import { isOpen } from '../../model/observed/cluster.ts';
 import { historyOf, type Rest, workloads } from '../../model/observed/restScene.ts';
 import { coversInForce } from '../../model/shares/standings.ts';
 import { firstExcuse, pronounce } from '../../swarm/judges/judge.ts';
 import type { Run } from '../../swarm/run.ts';
-import { copiesIn, sum } from '../facts/amounts.ts';
-import { countFinished } from '../facts/demand.ts';
-import type { Facts } from '../facts/facts.ts';
-import { instanceOf, isActive, type PodRecord, stopIntent } from '../facts/podRecord.ts';
 
 // Under FairShare, no instance is evicted a third time while workloads and entitlements are
 // unchanged. A victim may start elsewhere and be in the way once more. A third eviction means that

@@ -1,3 +1,4 @@
+import { isWithin, RESOURCES } from '../../model/facts/amounts.ts';
 import { accumulatesOn } from '../../model/fit/accumulated.ts';
 import { freeOn } from '../../model/fit/books.ts';
 import { faultsOn, without } from '../../model/fit/reference.ts';
@@ -8,7 +9,6 @@ import {
   type Job,
   type LivePod,
 } from '../../model/observed/cluster.ts';
-import { isWithin, RESOURCES } from '../facts/amounts.ts';
 
 export const isTooSmall = (job: Job, { allocatable }: Agent): boolean =>
   RESOURCES.some((name) => (job.amounts[name] ?? 0) > (allocatable[name] ?? 0));

@@ -1,4 +1,5 @@
 import { parseQuantity } from '../../../../common/schema/quantity.ts';
+import type { Resource } from '../../model/facts/amounts.ts';
 import type { Finding } from '../../model/finding.ts';
 import { accumulatesOn, withHoldsAgainst, withHoldsOfOthers } from '../../model/fit/accumulated.ts';
 import { reservedFor } from '../../model/fit/books.ts';
@@ -20,7 +21,6 @@ import {
   type LivePod,
   waitingCount,
 } from '../../model/observed/cluster.ts';
-import type { Resource } from '../facts/amounts.ts';
 import { isCheckTrue, isTooSmall } from './heldBackChecks.ts';
 
 /** A statement that a summary may contain. `isTrue` receives the groups of the pattern. */

@@ -2,6 +2,8 @@
 // running task is demand where it runs, and a waiting task is demand in each of its pools, but
 // counts once in the role's total.
 
+import type { Cases } from '../../model/cases.ts';
+import { isWithin, type Resource, readAmounts, sum } from '../../model/facts/amounts.ts';
 import { isHopeless } from '../../model/fit/room.ts';
 import { type Job, onlyPool, waitingCount } from '../../model/observed/cluster.ts';
 import { placesOn, poolsIn, usablePools } from '../../model/observed/poolScene.ts';
@@ -28,8 +30,6 @@ import {
   shownIn,
 } from '../../model/shares/weightedShares.ts';
 import type { SharingOracle } from '../../swarm/judges/oracle.ts';
-import type { Cases } from '../cases.ts';
-import { isWithin, type Resource, readAmounts, sum } from '../facts/amounts.ts';
 
 /** The status of a Role follows a change within this time. */
 const STATUS_SECONDS = 30;

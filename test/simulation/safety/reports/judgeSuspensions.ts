@@ -1,10 +1,10 @@
 import { RESERVATIONS } from '../../../../common/schema/mezzoKinds.ts';
+import { isWithin, RESOURCES, sum } from '../../model/facts/amounts.ts';
+import { poolsNamedBy } from '../../model/facts/quotaRules.ts';
 import { beyondLimits, consumed } from '../../model/fit/books.ts';
 import { type Cluster, onlyPool, type Reservation } from '../../model/observed/cluster.ts';
 import { isGuilty, type Judge, pronounce, type Verdict } from '../../swarm/judges/judge.ts';
 import type { Run } from '../../swarm/run.ts';
-import { isWithin, RESOURCES, sum } from '../facts/amounts.ts';
-import { poolsNamedBy } from '../facts/quotaRules.ts';
 
 /** A new leader waits 60 s for the writes of the former one. */
 const PATIENCE_MS = 130_000;

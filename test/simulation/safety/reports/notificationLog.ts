@@ -3,11 +3,11 @@ import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { jobNameOf } from '../../guests/guestJobs.ts';
 import type { Change } from '../../model/changes.ts';
+import { sum } from '../../model/facts/amounts.ts';
 import type { Finding } from '../../model/finding.ts';
 import { readCluster } from '../../model/observed/cluster.ts';
 import type { WebhookServer } from '../../model/webhookServer.ts';
 import { NOTIFICATION_URL, type Stage } from '../../stage.ts';
-import { sum } from '../facts/amounts.ts';
 
 // Source: docs/guide/notices.md and docs/guide/notices.md.
 

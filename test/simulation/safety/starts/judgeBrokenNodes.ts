@@ -1,4 +1,8 @@
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import { type Facts, REACTION_MS } from '../../model/facts/facts.ts';
+import { readGang } from '../../model/facts/gang.ts';
+import { instanceOf, isOperator, type PodRecord } from '../../model/facts/podRecord.ts';
+import { FIRST_PAUSE_MS, IN_A_ROW } from '../../model/facts/rejections.ts';
 import { fits } from '../../model/fit/reference.ts';
 import {
   type Cluster,
@@ -18,10 +22,6 @@ import {
 } from '../../model/observed/retries.ts';
 import { pronounce, type Verdict } from '../../swarm/judges/judge.ts';
 import type { JudgeOf, Run } from '../../swarm/run.ts';
-import { type Facts, REACTION_MS } from '../facts/facts.ts';
-import { readGang } from '../facts/gang.ts';
-import { instanceOf, isOperator, type PodRecord } from '../facts/podRecord.ts';
-import { FIRST_PAUSE_MS, IN_A_ROW } from '../facts/rejections.ts';
 
 /** A Pod may be placed this long after its node was chosen, for example in held room. */
 const CHOICE_MS = 4000;

@@ -1,6 +1,9 @@
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { asJobCommit } from '../../frameworkJobs.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
+import { isWithin, RESOURCES, type Resource, sum } from '../../model/facts/amounts.ts';
+import { DEFAULT_POOL } from '../../model/facts/nodePools.ts';
+import { isActive, type PodRecord } from '../../model/facts/podRecord.ts';
 import {
   type Burst,
   branchesAgainst,
@@ -19,9 +22,6 @@ import { levelsOf, useSince } from '../../model/shares/siblings.ts';
 import { coversInForce } from '../../model/shares/standings.ts';
 import { pronounce, type Verdict } from '../../swarm/judges/judge.ts';
 import type { Run } from '../../swarm/run.ts';
-import { isWithin, RESOURCES, type Resource, sum } from '../facts/amounts.ts';
-import { DEFAULT_POOL } from '../facts/nodePools.ts';
-import { isActive, type PodRecord } from '../facts/podRecord.ts';
 
 // Judges the bursts that statuses claim, and that no fair share of a role that was ahead ends one.
 // Source: operator/src/scheduler/passes/accumulation/README.md.

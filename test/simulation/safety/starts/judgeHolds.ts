@@ -2,6 +2,7 @@
 
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { type Change, GRACE_SECONDS } from '../../model/changes.ts';
+import { isWithin } from '../../model/facts/amounts.ts';
 import { freeOn } from '../../model/fit/books.ts';
 import { burstOf, isFollowing, passesBursts } from '../../model/fit/bursts.ts';
 import { gradeOfNext, SPARE } from '../../model/fit/essential.ts';
@@ -31,7 +32,6 @@ import {
   type SharingOracle,
   SLACK_SECONDS,
 } from '../../swarm/judges/oracle.ts';
-import { isWithin } from '../facts/amounts.ts';
 
 /**
  * Whether the job may use the accumulating workload's room whatever its run time.

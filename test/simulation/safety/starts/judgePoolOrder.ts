@@ -1,12 +1,12 @@
+import type { Cases } from '../../model/cases.ts';
+import { isWithin, sum } from '../../model/facts/amounts.ts';
+import type { NodePool } from '../../model/facts/nodePools.ts';
+import { quotasIn } from '../../model/facts/quotaRules.ts';
 import { hasRoom, placing } from '../../model/fit/room.ts';
 import { isActive } from '../../model/observed/cluster.ts';
 import { agentsIn, poolAt, poolsIn, usablePools } from '../../model/observed/poolScene.ts';
 import { heldPlaces, type Scene, type SharedJob, waitingJobs } from '../../model/observed/scene.ts';
 import { NOTICE_MS, type Past, type SharingOracle } from '../../swarm/judges/oracle.ts';
-import type { Cases } from '../cases.ts';
-import { isWithin, sum } from '../facts/amounts.ts';
-import type { NodePool } from '../facts/nodePools.ts';
-import { quotasIn } from '../facts/quotaRules.ts';
 
 /** Returns the pools that the job tries before that of the node, in steps of equal rank. */
 function earlierSteps(scene: Scene, job: SharedJob, node: string): readonly NodePool[][] {

@@ -1,3 +1,4 @@
+import { RESOURCES, type Resource, sum } from '../../model/facts/amounts.ts';
 import type { Finding } from '../../model/finding.ts';
 import { freeOn } from '../../model/fit/books.ts';
 import {
@@ -6,7 +7,6 @@ import {
   matches,
   type Reservation,
 } from '../../model/observed/cluster.ts';
-import { RESOURCES, type Resource, sum } from '../facts/amounts.ts';
 
 // The operator chooses the agents of a Reservation, as it chooses those of tasks. The reference
 // counts with that choice, so this judge checks it against the spec.

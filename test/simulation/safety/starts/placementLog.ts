@@ -4,13 +4,13 @@ import { RESERVATIONS, type ReservationObject } from '../../../../common/schema/
 import type { Commit } from '../../../support/fakeApiServer.ts';
 import { isEvicted, wasAdmitted } from '../../guests/guestFacts.ts';
 import { isLaunch, jobNameOf } from '../../guests/guestJobs.ts';
+import { isWithin } from '../../model/facts/amounts.ts';
 import type { Finding } from '../../model/finding.ts';
 import { withPreemptionHolds } from '../../model/fit/accumulated.ts';
 import { faultsOn, without } from '../../model/fit/reference.ts';
 import type { Cluster, Job, LivePod } from '../../model/observed/cluster.ts';
 import type { Observer } from '../../model/observed/observer.ts';
 import { placeOf } from '../../podFacts.ts';
-import { isWithin } from '../facts/amounts.ts';
 import { judgeBinding } from './judgeReservations.ts';
 
 /** The Pods of one decision are created within this time, in any order. */

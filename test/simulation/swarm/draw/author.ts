@@ -1,6 +1,6 @@
 import type { Rng } from '../../../../common/ports/rng.ts';
 import type { Change, JobPlan, NodePlan } from '../../model/changes.ts';
-import { sum } from '../../safety/facts/amounts.ts';
+import { sum } from '../../model/facts/amounts.ts';
 import type { GangPlan } from '../../training/story/gangPlan.ts';
 import type { Moment } from '../moments.ts';
 import type { Action, Event } from '../story.ts';

@@ -1,6 +1,6 @@
 import { TOLERANT_UPDATE } from '../../jobs.ts';
 import { type Change, editService, type JobPlan, type PodPlan } from '../../model/changes.ts';
-import { sum } from '../../safety/facts/amounts.ts';
+import { sum } from '../../model/facts/amounts.ts';
 import type { Action } from '../story.ts';
 import { Author, REST, wait } from './author.ts';
 import { drawWideWork } from './drawWideWork.ts';

@@ -1,7 +1,7 @@
+import type { Cases } from '../../model/cases.ts';
 import { agentsIn, poolsIn } from '../../model/observed/poolScene.ts';
 import { type Scene, waitingJobs } from '../../model/observed/scene.ts';
 import { dueInPools } from '../../progress/due/judgeDue.ts';
-import type { Cases } from '../../safety/cases.ts';
 import { hopeless } from '../../safety/evictions/judgeHopeless.ts';
 import { judgeRanks, loops } from '../../safety/evictions/judgeLoops.ts';
 import { reclaim } from '../../safety/evictions/judgePoolEvictions.ts';

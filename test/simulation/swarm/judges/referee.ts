@@ -7,6 +7,7 @@ import { asJobCommit, WARNING_MS } from '../../frameworkJobs.ts';
 import { isEvicted, isGuestAdmission, wasAdmitted } from '../../guests/guestFacts.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import type { Change } from '../../model/changes.ts';
+import { sum } from '../../model/facts/amounts.ts';
 import type { Finding } from '../../model/finding.ts';
 import { without } from '../../model/fit/reference.ts';
 import {
@@ -33,7 +34,6 @@ import { accumulation } from '../../progress/judgeAccumulation.ts';
 import { hopeless } from '../../safety/evictions/judgeHopeless.ts';
 import { loops } from '../../safety/evictions/judgeLoops.ts';
 import { reclaim } from '../../safety/evictions/judgeReclaim.ts';
-import { sum } from '../../safety/facts/amounts.ts';
 import { gangs } from '../../safety/starts/judgeGangs.ts';
 import { holds } from '../../safety/starts/judgeHolds.ts';
 import { viewsOf } from './decisionViews.ts';

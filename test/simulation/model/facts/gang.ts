@@ -1,7 +1,7 @@
 import { DISRUPTION_BUDGETS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { POD_SETS, type PodSetObject, QUOTAS } from '../../../../common/schema/mezzoKinds.ts';
-import type { BudgetObject } from '../../model/disruptionController.ts';
+import type { BudgetObject } from '../disruptionController.ts';
 import { copiesIn, sum } from './amounts.ts';
 import { countFinished } from './demand.ts';
 import { type Facts, isOpen } from './facts.ts';

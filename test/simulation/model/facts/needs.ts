@@ -8,7 +8,7 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import { habitsOf } from '../../frameworkJobs.ts';
 import { isFragileStep } from '../../guests/guestFacts.ts';
-import { type Job, readJob } from '../../model/observed/cluster.ts';
+import { type Job, readJob } from '../observed/cluster.ts';
 import { readRequests } from './amounts.ts';
 import {
   countFinished,
