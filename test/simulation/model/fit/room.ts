@@ -24,7 +24,7 @@ import { freeOn } from './books.ts';
 import { burstOf, isFollowing } from './bursts.ts';
 import { fits, outranks, without, withTask } from './reference.ts';
 
-// Extends the untidy scenario's answer to "does a task fit?" to lent guarantees and to gangs.
+// Extends the answer of `reference.ts` to "does a task fit?" to lent guarantees and to gangs.
 
 /** A guarantee is lent as far up the tree as reclaim is on without a gap, but not against a budget, nor to a fragile step. */
 export const mayBorrow = (

@@ -5,7 +5,7 @@ import { isSilent } from '../../frameworkJobs.ts';
 import { type Amounts, isWithin } from '../facts/amounts.ts';
 import { type Cluster, isActive, isOpen, type Job, type LivePod, waitingCount } from './cluster.ts';
 
-// The cluster of the untidy scenario, with the fields that concern sharing.
+// The cluster, with the fields that concern sharing.
 
 export interface Policy {
   readonly reclaim: 'Never' | 'Guarantee' | 'FairShare';

@@ -2,7 +2,6 @@ import type { Cases } from '../../model/cases.ts';
 import type { Finding } from '../../model/finding.ts';
 import { canStart, type Demand, demandsOf } from '../../model/fit/demands.ts';
 import { gradeOfNext, SPARE } from '../../model/fit/essential.ts';
-import { without } from '../../model/fit/reference.ts';
 import type { Cluster } from '../../model/observed/cluster.ts';
 import type { Rest } from '../../model/observed/restScene.ts';
 import type { SharedJob } from '../../model/observed/scene.ts';

@@ -1,7 +1,6 @@
 import { isSilent, onlyReclaims } from '../../frameworkJobs.ts';
 import { breaksBurst } from '../../model/fit/bursts.ts';
 import { meetsRefusedLimit, ranksAbove } from '../../model/fit/reference.ts';
-import { hasRoom } from '../../model/fit/room.ts';
 import { type Agent, type LivePod, onlyPool } from '../../model/observed/cluster.ts';
 import {
   hasKnownSize,
@@ -9,7 +8,7 @@ import {
   policyBetween,
   type SharedJob,
 } from '../../model/observed/scene.ts';
-import { COVERS, guarantee } from '../../model/shares/entitlements.ts';
+import { COVERS } from '../../model/shares/entitlements.ts';
 import {
   findVictims,
   hasExemptWithinShare,
