@@ -2496,6 +2496,22 @@ spec:
                   x-kubernetes-list-map-keys:
                     - kind
                     - name
+                cause:
+                  description: What the message of the condition Ready or Succeeded says beyond its reason.
+                  type: object
+                  required:
+                    - code
+                  properties:
+                    code:
+                      description: >-
+                        TemplateRefused: the new template of a ServiceJob cannot start, and the former one
+                        runs. RepairWaits: the repair of an AdhocJob waits for an exit handler.
+                      type: string
+                      maxLength: 63
+                    note:
+                      description: 'With RepairWaits: what the message ends with during the wait.'
+                      type: string
+                      maxLength: 512
                 after:
                   description: Progress of spec.after.
                   type: object
@@ -2521,6 +2537,12 @@ spec:
                       description: The original cause of a skip. It may be a job further up the chain of dependencies.
                       type: string
                       maxLength: 1024
+                    causeCode:
+                      description: >-
+                        That cause, for programs: Suspended, Stopped, WaitedTooLong, ParentFailed,
+                        ParentDeleted:NAME or Other.
+                      type: string
+                      maxLength: 63
                     runsAgain:
                       description: >-
                         True if a parent with until: Ended has run again, and this job has yet to wait for it
@@ -2858,6 +2880,24 @@ spec:
                       description: Why it is in this state.
                       type: string
                       maxLength: 1024
+                    causes:
+                      description: What message says, for programs.
+                      type: array
+                      maxItems: 8
+                      items:
+                        type: object
+                        required:
+                          - code
+                        properties:
+                          code:
+                            description: The cause, such as StepDone, AwaitsApproval or RollbackFailed.
+                            type: string
+                            maxLength: 63
+                          detail:
+                            description: 'With the code Failed: what failed.'
+                            type: string
+                            maxLength: 1024
+                      x-kubernetes-list-type: atomic
                     events:
                       description: The last events of this update and earlier ones, the newest first.
                       type: array

@@ -6,8 +6,10 @@
  */
 
 import type { EvictionRuleName } from '../model/causes/evictionRule.ts';
+import type { Skip, SkipCode } from '../model/causes/jobCause.ts';
 import type { StoredLossCause } from '../model/causes/stopCause.ts';
 import type { StoredWaitCause } from '../model/causes/storedWaitCause.ts';
+import type { StoredUpdateCause } from '../model/causes/updateCause.ts';
 
 /** Returns the causes in `status.pending.summary` of 0.7.0 on which a new leader acts. */
 export function waitCausesInSummary(summary: string): readonly StoredWaitCause[] {
@@ -77,3 +79,38 @@ export function whyInStopEvent(
   const advice = STOP_ADVICE.find((text) => note.endsWith(text)) ?? '';
   return opening && note.slice(opening.length, note.length - advice.length);
 }
+
+/** Returns the causes in `status.update.message` of 0.7.0 on which the operator acts. */
+export function updateCausesInMessage(message: string): readonly StoredUpdateCause[] {
+  if (/^step \d+ of \d+ is done/.test(message)) return [{ code: 'StepDone' }];
+  const isOfConfig = message.includes('fix the config, because a rollback cannot restore it');
+  const [detail, ofRollback] = message.split('; the rollback failed too: ');
+  if (ofRollback === undefined) return isOfConfig ? [{ code: 'FailedWithConfig' }] : [];
+  const code = isOfConfig ? 'RollbackFailedWithConfig' : 'RollbackFailed';
+  return [{ code: 'Failed', detail }, { code }];
+}
+
+/** Reads `status.after.cause` of 0.7.0, or the annotation `mezzo.dev/skip-cause`, which has no code. */
+export function skipInText(text: string): Skip {
+  if (/^\S+ was suspended$/.test(text)) return { code: 'Suspended', text };
+  const [, deleted] = /; (\S{1,40}) was deleted$/.exec(text) ?? [];
+  if (deleted !== undefined) return { code: `ParentDeleted:${deleted}`, text };
+  return { code: / waited (longer than|for parents)/.test(text) ? 'WaitedTooLong' : 'Other', text };
+}
+
+/** Returns the cause of the skip in `status.after`, whichever release has stored it. */
+export function storedSkip(
+  after: { readonly cause?: string | undefined; readonly causeCode?: string | undefined } = {},
+): Skip | undefined {
+  const { cause: text, causeCode } = after;
+  if (text === undefined) return undefined;
+  return causeCode === undefined ? skipInText(text) : { code: causeCode as SkipCode, text };
+}
+
+/** Returns the final message of an AdhocJob without the note that 0.7.0 added while a repair waited. */
+export const withoutRepairNote = (message: string): string =>
+  message.split('; the requested repair waits for the clean-up ')[0] ?? message;
+
+/** Returns the run that an event `RunStarted` names, or its entry in the journal. */
+export const runInStartedNote = (note: string): string | undefined =>
+  /^started (\S+) for /.exec(note)?.[1];

@@ -108,6 +108,3 @@ export const isManualRun = (name: string): boolean => /-\d{10}$/.test(name);
 
 /** Returns the message used in the CronJob's event and in the journal when a run starts. */
 export const startedNote = (run: string, due: string): string => `started ${run} for ${due}`;
-
-/** Extracts the name of the run from a `startedNote` message. */
-export const runIn = (note: string): string | undefined => /^started (\S+) for /.exec(note)?.[1];

@@ -58,7 +58,9 @@ describe('an update in steps', () => {
 
   test.each([
     ['by this release', {}],
-    ['by a release that did not record the approval', { approval: null }],
+    ['by a release that did not record the causes', { causes: null }],
+    ['by a release that did not record the approval', { approval: null, causes: null }],
+    ['with another wording', { message: 'other words' }],
     ['after nodes were lost and accepted', { lostAgents: ['node-9'], acceptedAgents: 1 }],
   ])('repeats no event under a new leader when it was paused %s', async (_how, update) => {
     const steps = [{ instances: 1 }, { instances: 2, approval: true }];

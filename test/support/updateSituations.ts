@@ -73,6 +73,7 @@ export function jobIn(situation: Situation, more: Parts = {}) {
     status: {
       observedGeneration: 1,
       numbers: '0-1',
+      ...(situation === 'refused' && { cause: { code: 'TemplateRefused' } }),
       conditions: isStalled ? [ready, { ...ready, type: 'Stalled', status: 'True' }] : [ready],
       templateHash: `h${current}`,
       revisions: [

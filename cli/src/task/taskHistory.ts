@@ -1,5 +1,5 @@
+import { runInStartedNote } from '../../../common/explain/storedPhrases.ts';
 import { LABEL } from '../../../common/model/labels.ts';
-import { runIn } from '../../../common/schema/cronRun.ts';
 import type { Cluster } from '../cluster.ts';
 import { type Call, type CommandEntry, NO_HEADERS } from '../command.ts';
 import { FoundCronJob, JobNotFound } from '../job/findJob.ts';
@@ -92,7 +92,10 @@ export async function runsIn(
   const entries = await readJournal(ask, { kind: 'cron', job: cron }, { count: MAX_CRON_ENTRIES });
   const runs = [
     ...kept.map(({ metadata }) => ({ name: metadata.name, at: metadata.creationTimestamp ?? '' })),
-    ...entries.map(({ message, timestamp }) => ({ name: runIn(message), at: timestamp })),
+    ...entries.map(({ message, timestamp }) => ({
+      name: runInStartedNote(message),
+      at: timestamp,
+    })),
   ].toSorted((left, right) => (left.at < right.at ? 1 : -1));
   return [...new Set(runs.flatMap(({ name }) => name ?? []))].slice(0, MAX_RUNS);
 }

@@ -39,6 +39,7 @@ interface LinkedStatus {
         readonly state: 'Waiting' | 'Met' | 'Skipped';
         readonly runsAgain?: boolean | undefined;
         readonly cause?: string | undefined;
+        readonly causeCode?: string | undefined;
         readonly parents: readonly {
           readonly job: string;
           readonly state: string;
@@ -103,12 +104,6 @@ export const isSkipped = ({ status }: Pick<LinkedJob, 'status'>): boolean =>
 export const isPassedOver = ({ status = {} }: Pick<LinkedJob, 'status'>): boolean =>
   isSkipped({ status }) ||
   (status.result === 'Succeeded' && status.after !== undefined && status.placedAt === undefined);
-
-/** Returns the cause of a skip by the suspension of a CronJob. */
-export const suspensionOf = (cron: string): string => `${cron} was suspended`;
-
-/** True for a cause from `suspensionOf`. Its user asked for such a skip, so it is no failure. */
-export const isSuspension = (cause = ''): boolean => /^\S+ was suspended$/.test(cause);
 
 /** True for a job that follows any end of a parent. */
 export const isCleanUp = ({ spec }: Pick<LinkedJob, 'spec'>): boolean =>

@@ -1,5 +1,5 @@
 import { worksIn } from './probation.ts';
-import type { Row } from './runnerLog.ts';
+import { isSkippedFor, isWaitingFor, type Row } from './runnerLog.ts';
 
 /** A process keeps failing once this many runs in a row have failed. */
 const FAILED_RUNS = 3;
@@ -24,17 +24,13 @@ export function describeFailingProcess(
   ignored: readonly string[],
   nowMs: number,
 ): string | undefined {
-  const namesWith = (note: (text: string) => boolean): readonly string[] =>
-    table.filter((row) => row.run === undefined && note(row.note ?? '')).map(({ name }) => name);
   for (const [name, rows] of Map.groupBy(table, (row) => row.name)) {
     const failed = rows.findLast(({ state }) => state === 'Failed');
     if (failed === undefined || ignored.includes(name)) continue;
-    const skipped = namesWith((note) => note === `not started: ${name} failed`);
+    const skipped = table.filter((row) => isSkippedFor(row, name));
     if (skipped.length === 0 && !keepsFailing(rows, nowMs)) continue;
-    const waiting = namesWith(
-      (note) => note.startsWith('follows ') && note.split(/,? /).includes(name),
-    );
-    const blocked = [...skipped, ...waiting].slice(0, MAX_NAMED);
+    const waiting = table.filter((row) => isWaitingFor(row, name));
+    const blocked = [...skipped, ...waiting].slice(0, MAX_NAMED).map((row) => row.name);
     const how = skipped.length > 0 ? 'has failed' : 'keeps failing';
     const so = `, so ${blocked.join(', ')} ${blocked.length === 1 ? 'has' : 'have'} not started`;
     return `process ${name} ${how} (${failed.note ?? `exit code ${failed.exitCode}`})${blocked.length === 0 ? '' : so}`;

@@ -2,7 +2,14 @@ import { isOnProbation } from './health.ts';
 import { isOrdinary } from './plan.ts';
 import { type RunnerState, SIGTERM_CODE } from './planner.ts';
 import { awaitedBy, failureCauses, hasFailed, isRunning, type Progress } from './progress.ts';
-import { formatOutcome, formatRows, type Outcome, type Row } from './runnerLog.ts';
+import {
+  formatOutcome,
+  formatRows,
+  type Outcome,
+  type Row,
+  skippedNote,
+  waitingNote,
+} from './runnerLog.ts';
 
 /** Returns the task's table: the latest runs, and one row for each process that has not run. */
 export function rowsOf(state: RunnerState): readonly Row[] {
@@ -20,14 +27,14 @@ function whyNotStarted(
   { phase, processes }: RunnerState,
   cause: string | undefined,
 ): Pick<Row, 'state' | 'note'> {
-  if (cause !== undefined) return { state: 'Skipped', note: `not started: ${cause} failed` };
+  if (cause !== undefined) return { state: 'Skipped', note: skippedNote(cause) };
   if (phase.kind === 'ended' || (!spec.final && phase.kind !== 'active'))
     return { state: 'Skipped', note: 'not started: the task ended first' };
   if (spec.final && phase.kind !== 'finalizing')
     return { state: 'Waiting', note: 'runs when the task ends' };
   const awaited = awaitedBy(spec, processes);
   const note =
-    awaited.length === 0 ? 'maxConcurrency leaves no place' : `follows ${listed(awaited)}`;
+    awaited.length === 0 ? 'maxConcurrency leaves no place' : waitingNote(listed(awaited));
   return { state: 'Waiting', note };
 }
 

@@ -35,6 +35,16 @@ const oneLine = (text: string): string => text.replaceAll(/[\p{Cc}|]/gu, '?');
 
 export const outputPrefix = (name: string, run: number): string => `[${name}/${run}] `;
 
+/** Two notes are part of the format, because they name the process that keeps another from starting. */
+export const skippedNote = (failed: string): string => `not started: ${failed} failed`;
+export const waitingNote = (awaited: string): string => `follows ${awaited}`;
+
+export const isSkippedFor = ({ run, note }: Row, failed: string): boolean =>
+  run === undefined && note === skippedNote(failed);
+
+export const isWaitingFor = ({ run, note = '' }: Row, awaited: string): boolean =>
+  run === undefined && note.startsWith(waitingNote('')) && note.split(/,? /).includes(awaited);
+
 function formatRow({ name, run, state, startedMs, endedMs, exitCode, note }: Row): string {
   return [
     run === undefined ? name : `${name}/${run}`,

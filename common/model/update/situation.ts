@@ -1,3 +1,4 @@
+import { TEMPLATE_REFUSED } from '../causes/jobCause.ts';
 import { equalJson } from '../hash.ts';
 import { OVERDUE, STALLED } from '../progress.ts';
 import type { Revision } from '../revisions.ts';
@@ -41,6 +42,7 @@ export interface UpdatedJob {
   readonly status?:
     | Optional<{
         conditions: readonly Condition[];
+        cause: { readonly code: string };
         counts: Optional<{ desired: number }>;
         templateHash: string;
         revisions: readonly Revision[];
@@ -94,12 +96,6 @@ const NOT_FAULTS: ReadonlySet<string> = new Set([
   OVERDUE,
 ]);
 
-/**
- * Part of the message of Ready while a new template is refused. The reason is the same as for a
- * fault that stops every revision.
- */
-const REFUSED = 'new instances get ';
-
 /** True for a reason of Stalled that neither an update nor the instances cause. */
 export const isFaultOfSpec = (reason: string): boolean => !NOT_FAULTS.has(reason);
 
@@ -134,7 +130,7 @@ function isRolledBackByHand(job: UpdatedJob): boolean {
  */
 const SITUATIONS = [
   ['deleting', ({ metadata }) => metadata.deletionTimestamp !== undefined],
-  ['refused', (job) => readyOf(job)?.message.includes(REFUSED) === true],
+  ['refused', ({ status }) => status?.cause?.code === TEMPLATE_REFUSED],
   ['blocked', isBlocked],
   ['failed', (job) => hasReason(job, 'UpdateFailed')],
   ['rolledBackByHand', isRolledBackByHand],

@@ -21,6 +21,7 @@ import { AdhocJobDiscovery } from './discovery.ts';
 import { DrainedQuota } from './drainedQuota.ts';
 import { count, jobName, patterned, RolePathField, seconds, text, time } from './fields.ts';
 import { adhocGangRules, Gang, GangStatus } from './gang.ts';
+import { JobCause } from './jobCause.ts';
 import {
   hasOneTemplate,
   instancePriority,
@@ -197,6 +198,7 @@ export const AdhocJobStatus = StatusBase.extend({
     .describe(
       'How the job ended. A skipped job has the result Failed, and its condition has the reason Skipped.',
     ),
+  cause: JobCause.optional(),
   after: AfterStatus.optional(),
   retry: RetryStatus.optional(),
   handledStop: HandledStop.optional(),

@@ -81,6 +81,10 @@ export const AfterStatus = z
       1024,
       'The original cause of a skip. It may be a job further up the chain of dependencies.',
     ).optional(),
+    causeCode: text(
+      63,
+      'That cause, for programs: Suspended, Stopped, WaitedTooLong, ParentFailed, ParentDeleted:NAME or Other.',
+    ).optional(),
     runsAgain: z
       .boolean()
       .optional()

@@ -13,6 +13,7 @@ import { discoveryPortRule, ServiceJobDiscovery } from './discovery.ts';
 import { DrainedQuota } from './drainedQuota.ts';
 import { count, jobName, RolePathField, roleIsImmutable, text, time } from './fields.ts';
 import { Gang, GangStatus, serviceGangRules } from './gang.ts';
+import { JobCause } from './jobCause.ts';
 import {
   hasOneTemplate,
   instancePriority,
@@ -202,6 +203,7 @@ export const ServiceJobStatus = StatusBase.extend({
         list: { keys: ['kind', 'name'] },
       }),
     ),
+  cause: JobCause.optional(),
   after: AfterStatus.optional(),
   counts: InstanceCounts.optional(),
   numbers: text(MAX_RANGES_LENGTH, 'Instance numbers of the job, as ranges: 0-3,5.').optional(),

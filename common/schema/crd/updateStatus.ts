@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { MAX_UPDATE_CAUSES, MAX_UPDATE_MESSAGE_LENGTH } from '../../model/causes/updateCause.ts';
 import { ResourceAmounts } from './amounts.ts';
 import { count, text, time } from './fields.ts';
 import { kube } from './kubeMeta.ts';
@@ -106,7 +107,17 @@ export const UpdateStatus = z
     failedAt: time('When it failed.').optional(),
     startedAt: time('When it began.'),
     finishedAt: time('When it ended.').optional(),
-    message: text(1024, 'Why it is in this state.').optional(),
+    message: text(MAX_UPDATE_MESSAGE_LENGTH, 'Why it is in this state.').optional(),
+    causes: z
+      .array(
+        z.object({
+          code: text(63, 'The cause, such as StepDone, AwaitsApproval or RollbackFailed.'),
+          detail: text(MAX_UPDATE_MESSAGE_LENGTH, 'With the code Failed: what failed.').optional(),
+        }),
+      )
+      .max(MAX_UPDATE_CAUSES)
+      .optional()
+      .meta(kube({ description: 'What message says, for programs.', list: 'atomic' })),
     events: z
       .array(
         z.object({

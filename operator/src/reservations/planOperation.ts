@@ -71,7 +71,7 @@ export type OperationPlan =
       readonly changes: readonly ReservationChange[];
       readonly offered: Offered;
     }
-  | { readonly kind: 'refused'; readonly message: string };
+  | { readonly kind: 'refused'; readonly message: string; readonly isUnknownVolume?: true };
 
 export interface OperationContext {
   readonly framework: FrameworkId;

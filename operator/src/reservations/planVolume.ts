@@ -242,7 +242,7 @@ type VolumeLookup =
       readonly part: ReservedPart;
       readonly others: readonly ReservedPart[];
     }
-  | { readonly kind: 'refused'; readonly message: string };
+  | Extract<OperationPlan, { kind: 'refused' }>;
 
 /** Finds the volume in the offers and checks that it matches the request. */
 function find(
@@ -263,10 +263,9 @@ function find(
   const used = [...reservations.values()].some(
     (candidate) => isRequested(candidate) && isInUse(candidate.metadata.name),
   );
-  const message = used
-    ? `Persistent volumes in use: a task uses '${id}'`
-    : `Persistent volumes not found: the offers contain no volume '${id}' of role ${role}`;
-  return { kind: 'refused', message };
+  if (used) return { kind: 'refused', message: `Persistent volumes in use: a task uses '${id}'` };
+  const message = `Persistent volumes not found: the offers contain no volume '${id}' of role ${role}`;
+  return { kind: 'refused', message, isUnknownVolume: true };
 }
 
 function mismatch(

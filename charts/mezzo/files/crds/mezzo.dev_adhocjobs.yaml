@@ -2225,6 +2225,23 @@ spec:
                   enum:
                     - Succeeded
                     - Failed
+                cause:
+                  description: What the message of the condition Ready or Succeeded says beyond its reason.
+                  type: object
+                  required:
+                    - code
+                  properties:
+                    code:
+                      description: >-
+                        TemplateRefused: the new template of a ServiceJob cannot start, and the former one
+                        runs. RepairWaits: the repair of an AdhocJob waits for an exit handler.
+                      type: string
+                      maxLength: 63
+                    note:
+                      description: 'With RepairWaits: what the message ends with during the wait.'
+                      type: string
+                      maxLength: 512
+                  x-kubernetes-preserve-unknown-fields: true
                 after:
                   description: Progress of spec.after.
                   type: object
@@ -2250,6 +2267,12 @@ spec:
                       description: The original cause of a skip. It may be a job further up the chain of dependencies.
                       type: string
                       maxLength: 1024
+                    causeCode:
+                      description: >-
+                        That cause, for programs: Suspended, Stopped, WaitedTooLong, ParentFailed,
+                        ParentDeleted:NAME or Other.
+                      type: string
+                      maxLength: 63
                     runsAgain:
                       description: >-
                         True if a parent with until: Ended has run again, and this job has yet to wait for it

@@ -1,4 +1,3 @@
-import { isSuspension } from '../../../../common/model/dependencies/linkedJob.ts';
 import { roundOf, roundText } from '../../../../common/model/dependencies/round.ts';
 import { STOPPED } from '../../../../common/model/dependencies/stop.ts';
 import { desiredInstances } from '../../../../common/model/desiredInstances.ts';
@@ -255,7 +254,10 @@ async function startRuns(
   const started: string[] = [];
   for (const run of due) {
     const { name, namespace } = run.metadata;
-    const { cause } = decideGate(run, gatherNeighbours(world, { namespace, nowMs })).after;
+    const { cause, causeCode } = decideGate(
+      run,
+      gatherNeighbours(world, { namespace, nowMs }),
+    ).after;
     if (cause === undefined) started.push(name);
     if (!(await createRun(kube, run))) continue;
     if (cause === undefined)
@@ -263,7 +265,7 @@ async function startRuns(
     else
       recorder.event(
         cron,
-        isSuspension(cause) ? 'Normal' : 'Warning',
+        causeCode === 'Suspended' ? 'Normal' : 'Warning',
         'RunSkipped',
         `skipped ${name} because ${cause}`,
       );

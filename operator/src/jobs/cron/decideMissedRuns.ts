@@ -1,14 +1,10 @@
-import {
-  isSkipped,
-  isSuspension,
-  mainCondition,
-} from '../../../../common/model/dependencies/linkedJob.ts';
+import { isSkipped, mainCondition } from '../../../../common/model/dependencies/linkedJob.ts';
 import { STOPPED } from '../../../../common/model/dependencies/stop.ts';
 import type { JobFault } from '../../../../common/model/job.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { FollowerPlan } from '../dependencies/planFollower.ts';
-import { SKIP_CAUSE } from '../dependencies/rules/attempts.ts';
+import { skipByCronJob } from '../dependencies/rules/attempts.ts';
 import type { CronRuns } from './gatherCronRuns.ts';
 import type { CronDecision } from './rules/cron.ts';
 
@@ -25,6 +21,7 @@ interface Facts extends CronRuns {
 interface Loss {
   readonly runs: number;
   readonly cause: string;
+  readonly isSuspension?: boolean;
 }
 
 const MAX_CAUSE_LENGTH = 1024;
@@ -33,7 +30,7 @@ const MAX_CAUSE_LENGTH = 1024;
 export function decideMissedRuns(facts: Facts, decision: CronDecision): Counts {
   const { spec, status = {} } = facts.cron;
   const losses = [...neverCreated(facts, decision), ...skippedRounds(facts), ...starved(facts)];
-  const unwanted = losses.filter(({ cause }) => spec.suspend !== true && !isSuspension(cause));
+  const unwanted = losses.filter(({ isSuspension }) => spec.suspend !== true && !isSuspension);
   const sum = (some: readonly Loss[]): number => some.reduce((all, { runs }) => all + runs, 0);
   const cause = unwanted.at(-1)?.cause.slice(0, MAX_CAUSE_LENGTH);
   return {
@@ -58,8 +55,8 @@ function neverCreated(
 
 const skippedRounds = ({ follower }: Facts): readonly Loss[] =>
   (follower?.create ?? [])
-    .flatMap(({ metadata }) => metadata.annotations?.[SKIP_CAUSE] ?? [])
-    .map((cause) => ({ runs: 1, cause }));
+    .flatMap((run) => skipByCronJob(run) ?? [])
+    .map(({ code, text }) => ({ runs: 1, cause: text, isSuspension: code === 'Suspended' }));
 
 /**
  * Returns the scheduled runs that have failed before any of their tasks ran, unless a user or a

@@ -53,6 +53,7 @@ export const hasStarted = ({ tasks, coming, status }: Facts): boolean =>
 function heldPlan(facts: Facts, gate: Gate): JobPlan<Status> {
   const { after, wakeAtMs } = gate;
   const {
+    cause: _cause,
     pending: _pending,
     result: _result,
     finishedAt: _finishedAt,

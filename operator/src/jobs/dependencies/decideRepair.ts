@@ -1,3 +1,5 @@
+import { withoutRepairNote } from '../../../../common/explain/storedPhrases.ts';
+import { REPAIR_WAITS } from '../../../../common/model/causes/jobCause.ts';
 import { mainCondition } from '../../../../common/model/dependencies/linkedJob.ts';
 import type { Repair } from '../../../../common/model/dependencies/repair.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
@@ -12,8 +14,6 @@ type Plan = JobPlan<AdhocJobFacts['status']>;
 
 /** A create that fails causes no Pod event, so a job that waits for old tasks also polls. */
 export const CHECK_MS = 5_000;
-
-const WAIT_NOTE = '; the requested repair waits for the clean-up ';
 
 /** Carries out the requested repair of a failed AdhocJob, once no clean-up after it is running. */
 export function decideRepair(
@@ -56,14 +56,21 @@ export function withAwaitedCleanUp(
   facts: AdhocJobFacts,
   cleanUp: string | undefined,
 ): AdhocJobFacts {
-  const note = cleanUp === undefined ? '' : `${WAIT_NOTE}${cleanUp}`;
-  const conditions = facts.status.conditions?.map((condition) =>
+  const { cause, ...status } = facts.status;
+  const note = cleanUp && `; the requested repair waits for the clean-up ${cleanUp}`;
+  const conditions = status.conditions?.map((condition) =>
     condition.type === 'Succeeded'
-      ? { ...condition, message: `${condition.message.split(WAIT_NOTE)[0]}${note}` }
+      ? { ...condition, message: withoutNote(condition.message, cause?.note) + (note ?? '') }
       : condition,
   );
-  return conditions === undefined ? facts : { ...facts, status: { ...facts.status, conditions } };
+  if (conditions === undefined) return facts;
+  const waits = note === undefined ? {} : { cause: { code: REPAIR_WAITS, note } };
+  return { ...facts, status: { ...status, conditions, ...waits } };
 }
+
+/** After a rollback of Mezzo, the stored note may belong to an earlier message. */
+const withoutNote = (message: string, note: string | undefined): string =>
+  note && message.endsWith(note) ? message.slice(0, -note.length) : withoutRepairNote(message);
 
 const later = (facts: AdhocJobFacts): Plan => ({
   ...decideAdhocJob(facts),

@@ -1,6 +1,11 @@
 // Finds the update that the spec asks for, and says whether it is paused, aborted, pinned to a
 // revision or rolling back.
 
+import { updateCausesInMessage } from '../../../../common/explain/storedPhrases.ts';
+import type {
+  StoredUpdateCause,
+  UpdateCause,
+} from '../../../../common/model/causes/updateCause.ts';
 import { isSameRevision } from '../../../../common/model/templateHash.ts';
 import { isPausedForAgents } from './rules/lostAgents.ts';
 import { isUpdateTo } from './rules/requests.ts';
@@ -20,6 +25,15 @@ export const askedHashOf = ({ templates, templateHash }: UpdateFacts): string =>
 export function ownUpdate(facts: UpdateFacts): UpdateStatus | undefined {
   const { update } = facts.status;
   return isUpdateTo(update, askedHashOf(facts)) ? update : undefined;
+}
+
+/** Returns the first stored cause of an update that has one of these codes. */
+export function findUpdateCause(
+  update: UpdateStatus | undefined,
+  ...codes: readonly UpdateCause['code'][]
+): StoredUpdateCause | undefined {
+  const causes = update?.causes ?? updateCausesInMessage(update?.message ?? '');
+  return causes.find((cause) => codes.some((code) => code === cause.code));
 }
 
 /** True if the update to the requested template has failed and is being rolled back. */

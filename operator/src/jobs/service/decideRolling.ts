@@ -1,3 +1,4 @@
+import { explainUpdate } from '../../../../common/explain/updates.ts';
 import { encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { earliest } from '../shared/rules/earliest.ts';
@@ -238,7 +239,7 @@ function replaceNext(
       // The message of a failed update is its cause.
       ...(held === undefined || status.failedAt !== undefined
         ? {}
-        : { message: held.slice(0, 1024) }),
+        : explainUpdate({ code: 'Held', message: held })),
     },
     nextWakeMs: earliest([
       held === undefined ? decision.nextWakeMs : facts.nowMs + ROOM_CHECK_MS,

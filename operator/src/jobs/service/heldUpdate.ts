@@ -1,27 +1,27 @@
+import { explainUpdate } from '../../../../common/explain/updates.ts';
+import type { UpdateCause } from '../../../../common/model/causes/updateCause.ts';
 import { isSameButConfig, revisionHashOf } from '../../../../common/model/templateHash.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import { isAborted, isStopped } from './currentUpdate.ts';
 import { patchLine } from './patchLine.ts';
 import type { ServiceJobFacts, UpdateFacts, UpdateStatus } from './types.ts';
 
-export type PausedUpdate = Pick<UpdateStatus, 'state' | 'message' | 'asks' | 'approval'>;
+export type PausedUpdate = Pick<UpdateStatus, 'state' | 'message' | 'causes' | 'asks' | 'approval'>;
 
-const MAX_MESSAGE_LENGTH = 1024;
-
-export const pausedUpdate = (message: string): PausedUpdate => ({
+export const pausedUpdate = (...causes: readonly UpdateCause[]): PausedUpdate => ({
   state: 'ROLL_FORWARD_PAUSED',
-  message: message.slice(0, MAX_MESSAGE_LENGTH),
+  ...explainUpdate(...causes),
 });
 
 /** The status of an update that waits until spec.update.approved is set to `approval`. */
-export const awaitingApproval = (
+export function awaitingApproval(
   facts: ServiceJobFacts,
-  why: string,
+  cause: UpdateCause,
   approval: string,
-): PausedUpdate => ({
-  ...pausedUpdate(`${why}; to continue: ${patchLine(facts, { approved: approval })}`),
-  approval,
-});
+): PausedUpdate {
+  const toContinue = patchLine(facts, { approved: approval });
+  return { ...pausedUpdate(cause, { code: 'AwaitsApproval', toContinue }), approval };
+}
 
 /** Says how many instances an update has replaced. */
 export function updatedText(facts: ServiceJobFacts, count: number): string {
@@ -33,20 +33,13 @@ export function updatedText(facts: ServiceJobFacts, count: number): string {
     : `${some} have been restarted with revision ${revision}`;
 }
 
-/** Maximum number of agents that a message names. */
-const MAX_NAMED_AGENTS = 5;
-
 function agentsPause(
   facts: ServiceJobFacts,
   { lostAgents = [], acceptedAgents = 0, revision, approval }: UpdateStatus,
 ): PausedUpdate | undefined {
   if (approval === undefined) return undefined;
-  const lost = lostAgents.slice(acceptedAgents);
-  const more = lost.length > MAX_NAMED_AGENTS ? ` and ${lost.length - MAX_NAMED_AGENTS} more` : '';
-  const why =
-    `the update is paused, since nodes stopped responding soon after revision ${revision} started there: ` +
-    `${lost.slice(0, MAX_NAMED_AGENTS).join(', ')}${more}; if the revision is the cause, roll back or change the template`;
-  return awaitingApproval(facts, why, approval);
+  const nodes = lostAgents.slice(acceptedAgents);
+  return awaitingApproval(facts, { code: 'NodesLost', revision, nodes }, approval);
 }
 
 /**
@@ -64,17 +57,19 @@ export function heldUpdate(
   if (state === 'FAILED') return {};
   if (isAborted(facts)) {
     const { good } = facts.templates ?? {};
-    const isWay = good !== undefined && !isSameButConfig(good.hash, facts.templateHash);
-    const back = isWay ? `; to roll back: ${patchLine(facts, { revision: good.revision })}` : '';
+    const canRollBack = good !== undefined && !isSameButConfig(good.hash, facts.templateHash);
     return {
       state: 'ABORTED',
-      message: `the update was aborted: ${updatedText(facts, updatedInstances)} and keep it${back}; to continue: ${patchLine(facts, { abort: null })}`,
+      ...explainUpdate({
+        code: 'Aborted',
+        progress: updatedText(facts, updatedInstances),
+        toRollBack: canRollBack ? patchLine(facts, { revision: good.revision }) : undefined,
+        toContinue: patchLine(facts, { abort: null }),
+      }),
     };
   }
-  return (
-    forAgents ??
-    pausedUpdate(`spec.update.paused is true; to continue: ${patchLine(facts, { paused: false })}`)
-  );
+  const toContinue = patchLine(facts, { paused: false });
+  return forAgents ?? pausedUpdate({ code: 'Paused', toContinue });
 }
 
 /** Returns a paused status if spec.update.pulse did not change in time. */
@@ -85,9 +80,7 @@ export function missedPulse(
   const dueMs = state === 'ROLLING_FORWARD' ? pulseDueMs(facts, pulsedAt) : undefined;
   if (dueMs === undefined || dueMs > facts.nowMs) return undefined;
   const { pulseSeconds } = facts.spec.update ?? {};
-  return pausedUpdate(
-    `no new spec.update.pulse since ${pulsedAt}, and a pulse is required every ${pulseSeconds} s; the next pulse resumes the update`,
-  );
+  return pausedUpdate({ code: 'AwaitsPulse', since: pulsedAt, everySeconds: pulseSeconds });
 }
 
 /** When the next pulse is due; undefined if no pulse is required. */

@@ -1,3 +1,5 @@
+import { explainUpdate } from '../../../../common/explain/updates.ts';
+import type { UpdateCause } from '../../../../common/model/causes/updateCause.ts';
 import { decodeIndexRanges, encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { isSameButConfig, revisionHashOf } from '../../../../common/model/templateHash.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
@@ -11,7 +13,7 @@ import { troubleOf } from './lostImage.ts';
 import { decideUpdateVerdict, isOverBudget } from './rules/updateVerdict.ts';
 import type { ServiceJobFacts, UpdateStatus } from './types.ts';
 import { attemptOf, deadlineMsOf, decideUnproven, isWorking, startedBy } from './updateAttempts.ts';
-import { configChange, FIX_CONFIG } from './updateMessages.ts';
+import { configChange } from './updateMessages.ts';
 
 export interface Judgement {
   /** The new state of an update that has just failed; absent if the update continues. */
@@ -75,30 +77,37 @@ export function toleratedFailures(facts: ServiceJobFacts): ReadonlySet<number> {
   return isOverBudget(failed, failureBudget(facts)) ? new Set() : failed;
 }
 
-/** Joins the cause of a failed rollback to the cause of the failed update. */
-export const ROLLBACK_FAILED = '; the rollback failed too: ';
-
 /** The state of a failed update: rolling back if possible and allowed, else FAILED. */
 export function failedUpdate(
   facts: ServiceJobFacts,
   own: UpdateStatus | undefined,
-  cause: string,
+  detail: string,
 ): Partial<UpdateStatus> {
-  const isBack = isReturning(facts);
   const failedAt = own?.failedAt ?? isoTime(facts.nowMs);
   const good = facts.templates?.good;
   const isOfConfig =
     isSameButConfig(good?.hash, facts.templateHash) || isRestartForConfig(facts, own);
   const change = isOfConfig ? configChange(facts) : undefined;
-  const why = change === undefined ? cause : `${change}; ${FIX_CONFIG}: ${cause}`;
-  const message = (isBack ? `${own?.message}${ROLLBACK_FAILED}${why}` : why).slice(0, 1024);
-  // A failed rollback has no further revision to return to, and a config change cannot be rolled
-  // back.
-  const isOver =
-    isBack || good === undefined || good.hash === facts.templateHash || change !== undefined;
-  return isOver || facts.spec.update?.rollbackOnFailure === false
-    ? { state: 'FAILED', failedAt, message }
-    : { state: 'ROLLING_BACK', failedAt, backTo: good.hash, message };
+  if (isReturning(facts)) {
+    // A failed rollback has no further revision to return to.
+    const ofUpdate: UpdateCause = { code: 'Failed', detail: own?.message ?? '' };
+    const ofRollback: UpdateCause =
+      change === undefined
+        ? { code: 'RollbackFailed', detail }
+        : { code: 'RollbackFailedWithConfig', change, detail };
+    return { state: 'FAILED', failedAt, ...explainUpdate(ofUpdate, ofRollback) };
+  }
+  if (change !== undefined)
+    return {
+      state: 'FAILED',
+      failedAt,
+      ...explainUpdate({ code: 'FailedWithConfig', change, detail }),
+    };
+  const failure = { failedAt, ...explainUpdate({ code: 'Failed', detail }) };
+  const canRollBack = good !== undefined && good.hash !== facts.templateHash;
+  return canRollBack && facts.spec.update?.rollbackOnFailure !== false
+    ? { state: 'ROLLING_BACK', backTo: good.hash, ...failure }
+    : { state: 'FAILED', ...failure };
 }
 
 /** True if the update restarts the revision that runs because its config has changed. */

@@ -1,3 +1,4 @@
+import { explainUpdate } from '../../../../common/explain/updates.ts';
 import { isSameRevision } from '../../../../common/model/templateHash.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { lastCrashOf } from '../../tasks/crashes.ts';
@@ -58,7 +59,7 @@ export function withRefusal(
   const now = isoTime(facts.nowMs);
   return withEvents(facts, update, {
     state: 'ABORTED',
-    message: `the update did not begin: ${fault.message}`.slice(0, 1024),
+    ...explainUpdate({ code: 'NeverBegan', fault: fault.message }),
     ...(revision === undefined ? {} : { revision }),
     targetHash: hash,
     previousHash: update.targetHash,

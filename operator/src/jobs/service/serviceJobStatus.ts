@@ -1,5 +1,6 @@
 // Builds the status of a ServiceJob from the decisions of one reconcile.
 
+import { TEMPLATE_REFUSED } from '../../../../common/model/causes/jobCause.ts';
 import { encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
@@ -18,6 +19,7 @@ import { CONFIG_FOLLOWED } from './configCondition.ts';
 import { decideSlaCondition } from './decideSlaCondition.ts';
 import { revisionsStatus } from './revisionsStatus.ts';
 import type { ServiceJobFacts, UpdateStatus } from './types.ts';
+import { refusalProblem } from './updateMessages.ts';
 
 type Status = ServiceJobFacts['status'];
 
@@ -40,6 +42,7 @@ interface StatusDecisions {
 
 export function statusOf(facts: ServiceJobFacts, decided: StatusDecisions): Status {
   const {
+    cause: _cause,
     pending: _pending,
     update: _update,
     revisions: _revisions,
@@ -69,6 +72,7 @@ export function statusOf(facts: ServiceJobFacts, decided: StatusDecisions): Stat
     ...(failures === undefined ? {} : { recentFailures: failures }),
     ...(update === undefined ? {} : { update }),
     ...(pending === undefined ? {} : { pending }),
+    ...(refusalProblem(facts) && { cause: { code: TEMPLATE_REFUSED } }),
     conditions: conditionsOf(facts, decided, decideSlaCondition(facts, waiting)),
   };
   return withSizing(status, facts.measured, {

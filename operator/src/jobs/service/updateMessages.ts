@@ -5,7 +5,7 @@ import {
   isSameRevision,
 } from '../../../../common/model/templateHash.ts';
 import { lastConfigChange } from '../shared/followedConfig.ts';
-import { askedHashOf, isPinned, isRollback } from './currentUpdate.ts';
+import { askedHashOf, findUpdateCause, isPinned, isRollback } from './currentUpdate.ts';
 import { lostImage } from './lostImage.ts';
 import { patchLine } from './patchLine.ts';
 import { looseImages } from './ranImages.ts';
@@ -93,15 +93,12 @@ function templateName({ templates, status }: ServiceJobFacts, hash: string | und
 export function refusalProblem(facts: ServiceJobFacts): JobFault | undefined {
   const { refusal, fault, templateHash } = facts;
   if (refusal === undefined || fault !== undefined) return undefined;
-  const [asked, former] = [askedHashOf(facts), templateHash].map((hash) =>
-    templateName(facts, hash),
-  );
+  const asked = templateName(facts, askedHashOf(facts));
+  const former = templateName(facts, templateHash);
   const message = `new instances get ${former}, since ${asked} cannot start: ${refusal.message}`;
   return { reason: refusal.reason, message };
 }
 
-/** The advice for instances that fail with changed config. */
-export const FIX_CONFIG = 'fix the config, because a rollback cannot restore it';
 const RETRY_ADVICE = 'change the template, or give spec.update.restart a new value to try it again';
 
 /** Why an update failed, and what to do about it. */
@@ -160,10 +157,9 @@ function failureProblem(facts: ServiceJobFacts, update: UpdateStatus): UpdatePro
         message: `${nameOf(update.backTo)} runs, since ${failed}; ${RETRY_ADVICE}`,
       };
     case 'FAILED': {
+      const ofConfig = findUpdateCause(update, 'FailedWithConfig', 'RollbackFailedWithConfig');
       const advice =
-        update.message?.includes(FIX_CONFIG) === true && update.backTo !== undefined
-          ? ''
-          : `; ${RETRY_ADVICE}`;
+        ofConfig !== undefined && update.backTo !== undefined ? '' : `; ${RETRY_ADVICE}`;
       return {
         reason: 'UpdateFailed',
         message: `${failed}${nowhere}; working instances are not changed${advice}`,

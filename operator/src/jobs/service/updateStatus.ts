@@ -1,9 +1,12 @@
+import { explainUpdate } from '../../../../common/explain/updates.ts';
+import type { UpdateCause } from '../../../../common/model/causes/updateCause.ts';
 import { encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { isSameButConfig, isSameRevision } from '../../../../common/model/templateHash.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import {
   askedHashOf,
+  findUpdateCause,
   hasWorked,
   isPinned,
   isRollback,
@@ -11,7 +14,6 @@ import {
   ownUpdate,
 } from './currentUpdate.ts';
 import { heldStatus } from './heldStatus.ts';
-import { ROLLBACK_FAILED } from './judgeUpdate.ts';
 import { decideLostAgents } from './rules/lostAgents.ts';
 import type { ServiceJobFacts, UpdateStatus } from './types.ts';
 import { startedBy } from './updateAttempts.ts';
@@ -26,11 +28,10 @@ export function absencesStatus(
   return Object.fromEntries(texts.filter(([, text]) => text !== ''));
 }
 
-/**
- * The message is in the past tense, because it stays in the status after the request is removed.
- */
-const rollbackRequest = ({ spec }: ServiceJobFacts): string =>
-  `a rollback to revision ${spec.update?.revision} was requested`;
+const rollbackRequest = ({ spec }: ServiceJobFacts): UpdateCause => ({
+  code: 'RollbackRequested',
+  revision: spec.update?.revision,
+});
 
 /**
  * Ends an update that has no instances left to replace, because the template was changed back or
@@ -41,16 +42,17 @@ export function ended(
   former: UpdateStatus | undefined,
 ): UpdateStatus | undefined {
   if (former === undefined || former.finishedAt !== undefined) return former;
-  const isConfig = isSameButConfig(former.targetHash, facts.templateHash);
-  const isKnown = hasWorked(facts, facts.templateHash);
-  const what = isConfig ? 'its config' : 'the template';
-  const message = isPinned(facts)
-    ? rollbackRequest(facts)
-    : facts.spec.instances === 0 && !isKnown
-      ? 'superseded while the job has no instances'
-      : `${what} was changed back`;
   const { numbers: _numbers, ...rest } = withoutWaits(former);
-  return { ...rest, state: 'ABORTED', finishedAt: isoTime(facts.nowMs), message };
+  const finishedAt = isoTime(facts.nowMs);
+  return { ...rest, state: 'ABORTED', finishedAt, ...explainUpdate(whyEnded(facts, former)) };
+}
+
+function whyEnded(facts: ServiceJobFacts, { targetHash }: UpdateStatus): UpdateCause {
+  if (isPinned(facts)) return rollbackRequest(facts);
+  if (facts.spec.instances === 0 && !hasWorked(facts, facts.templateHash))
+    return { code: 'SupersededWithoutInstances' };
+  const isConfig = isSameButConfig(targetHash, facts.templateHash);
+  return { code: isConfig ? 'ConfigChangedBack' : 'TemplateChangedBack' };
 }
 
 /**
@@ -62,17 +64,10 @@ export function finished(
   status: UpdateStatus,
   failed: number,
 ): UpdateStatus {
-  const { paused } = facts.spec.update ?? {};
-  const message = [
-    ...(failed === 0
-      ? []
-      : [
-          `spec.update.maxFailedInstances tolerates the failure of these instances: ${status.failed}`,
-        ]),
-    ...(isPinned(facts) && paused === true
-      ? ['spec.update.paused does not stop a rollback, but the next update waits while it is set']
-      : []),
-  ].join('; ');
+  const causes: UpdateCause[] = [];
+  if (failed > 0) causes.push({ code: 'FailuresTolerated', instances: status.failed });
+  if (isPinned(facts) && facts.spec.update?.paused === true)
+    causes.push({ code: 'RollbackIgnoresPause' });
   const {
     held: _held,
     heldInPools: _inPools,
@@ -85,7 +80,7 @@ export function finished(
     ...rest,
     state: isRollback(facts) ? 'ROLLED_BACK' : 'ROLLED_FORWARD',
     finishedAt: isoTime(facts.nowMs),
-    ...(message === '' ? {} : { message: message.slice(0, 1024) }),
+    ...(causes.length === 0 ? {} : explainUpdate(...causes)),
   };
 }
 
@@ -105,15 +100,11 @@ export function begun(
         facts.former?.hash)
       : own.previousHash;
   const { revision } = facts.templates?.asked ?? {};
-  const asked = isPinned(facts) ? [rollbackRequest(facts)] : [];
   const made = facts.templates?.revisions?.find((entry) => entry.revision === revision)?.cause;
   const targetHash = askedHashOf(facts);
   const cause = own?.cause ?? configCause(facts, { previousHash, targetHash }) ?? made;
   return {
-    state: isPinned(facts) ? 'ROLLING_BACK' : 'ROLLING_FORWARD',
-    ...(asked.length === 0
-      ? {}
-      : { message: [...asked, ...rollbackCaveats(facts)].join('; ').slice(0, 1024) }),
+    ...directionStatus(facts),
     ...failureStatus(facts, own),
     ...earlierTasksStatus(facts, own),
     ...agentsStatus(facts, own),
@@ -133,20 +124,33 @@ export function begun(
   };
 }
 
+/** An update rolls forward, unless spec.update.revision asks for a rollback. */
+function directionStatus(
+  facts: ServiceJobFacts,
+): Pick<UpdateStatus, 'state' | 'message' | 'causes'> {
+  if (!isPinned(facts)) return { state: 'ROLLING_FORWARD' };
+  const caveats = rollbackCaveats(facts).map(
+    (message): UpdateCause => ({ code: 'RollbackDiffers', message }),
+  );
+  return { state: 'ROLLING_BACK', ...explainUpdate(rollbackRequest(facts), ...caveats) };
+}
+
 /** Carries a failure over. A rollback runs again when the revision it returned to is restarted. */
 function failureStatus(
   { status, templateHash }: ServiceJobFacts,
   own: UpdateStatus | undefined,
 ): Partial<UpdateStatus> {
   if (own?.failedAt === undefined) return {};
-  const { failedAt, backTo } = own;
+  const { failedAt, backTo, message, causes } = own;
   const isRestarted = status.templateHash !== templateHash && isSameRevision(backTo, templateHash);
-  const message = isRestarted ? own.message?.split(ROLLBACK_FAILED)[0] : own.message;
+  // A rollback that runs again forgets its own failure, and keeps that of the update.
+  const detail = isRestarted ? findUpdateCause(own, 'Failed')?.detail : undefined;
   return {
     state: own.state === 'ROLLED_BACK' || isRestarted ? 'ROLLING_BACK' : own.state,
     failedAt,
     ...(backTo === undefined ? {} : { backTo }),
-    ...(message === undefined ? {} : { message }),
+    ...(message === undefined ? {} : { message, causes }),
+    ...(detail === undefined ? {} : explainUpdate({ code: 'Failed', detail })),
   };
 }
 
@@ -191,8 +195,8 @@ export function superseded(
   if (!isKnown || hasSucceeded || update.targetHash === askedHashOf(facts)) return update;
   const supersededAt = isoTime(facts.nowMs);
   if (!isUnderWay(update)) return { ...update, supersededAt };
-  const message = 'superseded by a template that cannot start';
-  return { ...withoutWaits(update), state: 'ABORTED', message, supersededAt };
+  const explained = explainUpdate({ code: 'SupersededByFaultyTemplate' });
+  return { ...withoutWaits(update), state: 'ABORTED', ...explained, supersededAt };
 }
 
 /** Removes what an update waits for. */

@@ -1,5 +1,14 @@
+import { describeUpdate } from '../../../../common/explain/updates.ts';
+import type { UpdateCause } from '../../../../common/model/causes/updateCause.ts';
 import { plainHashOf, type Revision } from '../shared/revision.ts';
-import { askedHashOf, hasWorked, isRollback, isStopped, ownUpdate } from './currentUpdate.ts';
+import {
+  askedHashOf,
+  findUpdateCause,
+  hasWorked,
+  isRollback,
+  isStopped,
+  ownUpdate,
+} from './currentUpdate.ts';
 import { awaitingApproval, type PausedUpdate, pausedUpdate, updatedText } from './heldUpdate.ts';
 import type { UpdateDecision } from './rules/jobUpdate.ts';
 import type { ServiceJobFacts, Stall, UpdateFacts } from './types.ts';
@@ -64,31 +73,35 @@ export function stepEnd(
   const { spec, templates } = facts;
   const revision = templates?.asked.revision ?? 0;
   const number = (ownUpdate(facts)?.step ?? 0) + 1;
-  const done = `step ${number} of ${spec.update?.steps?.length} is done, ${updatedText(facts, arrived)}`;
+  const done: UpdateCause = {
+    code: 'StepDone',
+    step: number,
+    steps: spec.update?.steps?.length ?? 0,
+    progress: updatedText(facts, arrived),
+  };
   if (step.approval === true && !isApproved(spec.update?.approved, revision, number)) {
     return { kind: 'Waits', status: awaitingApproval(facts, done, `${revision}/${number}`) };
   }
   if (step.webhook === undefined) return { kind: 'GoesOn' };
   const { allowed, detail = 'no answer yet' } = facts.stepAnswer ?? {};
   if (allowed === true) return { kind: 'GoesOn' };
-  const message = `${step.webhook} decides whether the update continues: ${detail}`;
-  if (allowed === false) return { kind: 'Refused', message };
+  const asked: UpdateCause = { code: 'AwaitsWebhook', webhook: step.webhook, answer: detail };
+  if (allowed === false) return { kind: 'Refused', message: describeUpdate(asked) };
   return {
     kind: 'Waits',
-    status: { ...pausedUpdate(`${done}; ${message}`), asks: step.webhook },
+    status: { ...pausedUpdate(done, asked), asks: step.webhook },
     stall: { maxWaitSeconds: step.maxWaitSeconds, lack: `no decision of ${step.webhook}`, detail },
   };
 }
 
 /**
  * True if the status records that the update waits at the end of a step. The step's instances have
- * then passed their watch, whichever leader saw that. Only the message of `stepEnd` tells this
- * pause from others in the statuses of all releases.
+ * then passed their watch, whichever leader saw that.
  */
 export function isAtStepEnd(facts: ServiceJobFacts): boolean {
-  const { state, message = '' } = ownUpdate(facts) ?? {};
-  const isRecorded = state === 'ROLL_FORWARD_PAUSED' && /^step \d+ of \d+ is done/.test(message);
-  return isRecorded && !isStopped(facts);
+  const own = ownUpdate(facts);
+  if (own?.state !== 'ROLL_FORWARD_PAUSED' || isStopped(facts)) return false;
+  return findUpdateCause(own, 'StepDone') !== undefined;
 }
 
 function isApproved(approved: string | undefined, revision: number, step: number): boolean {

@@ -56,10 +56,8 @@ export function decideVolumes(call: VolumeCall, view: ClusterView, caller: Calle
       isInUse: (name) => tasks.some((task) => task.volumes.includes(name)),
     },
   );
-  if (plan.kind === 'refused') {
-    const isUnknown = plan.message.includes('not found');
-    return refuseAs(isUnknown ? 'badRequest' : 'conflict', `${type}: ${plan.message}`);
-  }
+  if (plan.kind === 'refused')
+    return refuseAs(plan.isUnknownVolume ? 'badRequest' : 'conflict', `${type}: ${plan.message}`);
   return ok([
     ...plan.creates.map((object): PlannedWrite => ({ verb: 'create', ref: RESERVATIONS, object })),
     ...plan.changes.map(writeOf),

@@ -1,4 +1,4 @@
-import { isSuspension } from '../../../../common/model/dependencies/linkedJob.ts';
+import { storedSkip } from '../../../../common/explain/storedPhrases.ts';
 import { resultRecordedAt } from '../../../../common/model/resultRecordedAt.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { DEFAULT_LONG_WAIT_SECONDS } from '../../../../common/schema/crd/notifications.ts';
@@ -36,8 +36,8 @@ const failedRun: EventRule = ({ subject: { status = {} }, receivers }, handled) 
   // The failure of a parent has its own notification. A parent that is too late has none.
   const isConsequence =
     after?.state === 'Skipped' && after.parents.some(({ state }) => state === 'Failed');
-  if (result !== 'Failed' || isConsequence || isSuspension(after?.cause) || at === undefined)
-    return {};
+  const isSuspension = storedSkip(after)?.code === 'Suspended';
+  if (result !== 'Failed' || isConsequence || isSuspension || at === undefined) return {};
   const recordedAt = resultRecordedAt(status) ?? at;
   const audience = presentAt(receivers, recordedAt);
   if (at === handled.failedAt || audience.length === 0) return {};

@@ -119,6 +119,7 @@ export const isFiguresOnly = (before: Status, next: Status): boolean =>
 
 const withoutFigures = ({ conditions = [], counts, update, ...rest }: Status): object => ({
   ...rest,
+  cause: undefined,
   replicas: undefined,
   agents: rest.agents?.list,
   pending: undefined,

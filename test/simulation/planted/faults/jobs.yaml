@@ -202,8 +202,8 @@
 - name: noRollback
   bug: a failed update is never rolled back
   file: jobs/service/judgeUpdate.ts
-  text: facts.spec.update?.rollbackOnFailure === false
-  replacement: 'true'
+  text: facts.spec.update?.rollbackOnFailure !== false
+  replacement: 'false'
   scenario: owner
   caughtBy: 'outcome: Stalled with UpdateFailed'
 

@@ -1,3 +1,5 @@
+import { skipInText } from '../../../../../common/explain/storedPhrases.ts';
+import type { Skip } from '../../../../../common/model/causes/jobCause.ts';
 import {
   candidatesFor,
   type Dependency,
@@ -14,6 +16,16 @@ export type ParentRecord = AfterStatus['parents'][number];
 
 /** On a run that its CronJob created only to record a skip: the cause. A retry overrides it. */
 export const SKIP_CAUSE = 'mezzo.dev/skip-cause';
+
+/** Returns the cause in the annotation `SKIP_CAUSE`. */
+export function skipByCronJob({ metadata }: Pick<JobObject, 'metadata'>): Skip | undefined {
+  const text = metadata.annotations?.[SKIP_CAUSE];
+  return text === undefined ? undefined : skipInText(text);
+}
+
+/** True for a run that its CronJob has skipped without waiting for the end of its parents. */
+export const hasWaitedTooLong = (run: Pick<JobObject, 'metadata'>): boolean =>
+  skipByCronJob(run)?.code === 'WaitedTooLong';
 
 /** The recorded attempt of a parent that may have tasks, and has not ended. */
 export const OPEN = 'open';

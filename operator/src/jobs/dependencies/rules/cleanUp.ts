@@ -12,9 +12,8 @@ import {
   runNameIn,
 } from '../../../../../common/model/dependencies/round.ts';
 import type { AdhocJobObject } from '../../../../../common/schema/mezzoKinds.ts';
-import { adhocParent, attemptOf, isOver, OPEN, recordOf, SKIP_CAUSE } from './attempts.ts';
+import { adhocParent, attemptOf, hasWaitedTooLong, isOver, OPEN, recordOf } from './attempts.ts';
 import { recordedSteps } from './earlierSteps.ts';
-import { hasWaitedTooLong } from './follower.ts';
 import type { Neighbours } from './neighbours.ts';
 
 /**
@@ -134,7 +133,5 @@ function isUnfinished(skipped: AdhocJobObject, entry: Dependency, jobs: Neighbou
   if (isOver(parent, jobs))
     return state !== parent.status?.result || attempt !== attemptOf(parent, jobs);
   const { result, retry } = parent.status ?? {};
-  return (
-    !hasWaitedTooLong(skipped.metadata.annotations?.[SKIP_CAUSE]) || (result ?? retry) !== undefined
-  );
+  return !hasWaitedTooLong(skipped) || (result ?? retry) !== undefined;
 }

@@ -7,8 +7,7 @@ import {
 } from '../../../../../common/model/dependencies/round.ts';
 import { MAX_PARENTS } from '../../../../../common/schema/crd/dependencies.ts';
 import type { AdhocJobObject, JobObject } from '../../../../../common/schema/mezzoKinds.ts';
-import { adhocParent, recordOf, SKIP_CAUSE } from './attempts.ts';
-import { hasWaitedTooLong } from './follower.ts';
+import { adhocParent, hasWaitedTooLong, recordOf } from './attempts.ts';
 import type { Neighbours } from './neighbours.ts';
 
 /**
@@ -73,7 +72,7 @@ export function guardedSteps(
 
 const hasTimedOut = ({ metadata, status }: AdhocJobObject): boolean =>
   status?.after?.parents.some(({ state }) => state === 'TimedOut') === true ||
-  (status?.retry === undefined && hasWaitedTooLong(metadata.annotations?.[SKIP_CAUSE]));
+  (status?.retry === undefined && hasWaitedTooLong({ metadata }));
 
 /** Returns the `guardedSteps` in the stored status of a clean-up. */
 export const recordedSteps = (cleanUp: AdhocJobObject, jobs: Neighbours): readonly string[] =>

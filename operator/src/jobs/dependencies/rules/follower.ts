@@ -1,4 +1,4 @@
-import { isCleanUp, suspensionOf } from '../../../../../common/model/dependencies/linkedJob.ts';
+import { isCleanUp } from '../../../../../common/model/dependencies/linkedJob.ts';
 import { roundText } from '../../../../../common/model/dependencies/round.ts';
 import { parseTime } from '../../../../../common/model/timestamps.ts';
 import type { CronJobObject } from '../../../../../common/schema/mezzoKinds.ts';
@@ -16,7 +16,10 @@ export interface FollowerInput {
   readonly nowMs: number;
 }
 
-/** A run to create. With `skip` it starts no task, and passes that cause to its descendants. */
+/**
+ * A run to create. With `skip` it starts no task, and passes that cause to its descendants.
+ * The run stores only this text, so `skipInText` must recognize a suspension and a wait that was too long.
+ */
 export interface DueRun extends OpenRound {
   readonly skip?: string;
 }
@@ -87,9 +90,7 @@ const deadlineMs = ({ parents }: OpenRound, parent: RoundParent): number =>
       (parent.entry.timeoutSeconds ?? Infinity) * 1000
     : Infinity;
 
-/** True for the causes with which a follower gives up on parents that have not ended. */
-export const hasWaitedTooLong = (cause = ''): boolean =>
-  / waited (longer than|for parents)/.test(cause);
+const suspensionOf = (cron: string): string => `${cron} was suspended`;
 
 function whyTimedOut({ cron, nowMs }: FollowerInput, open: OpenRound): string | undefined {
   const late = open.parents.find((parent) => deadlineMs(open, parent) <= nowMs)?.entry;

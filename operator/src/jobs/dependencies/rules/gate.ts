@@ -1,14 +1,15 @@
+import { storedSkip } from '../../../../../common/explain/storedPhrases.ts';
+import type { Skip, SkipCode } from '../../../../../common/model/causes/jobCause.ts';
 import {
   type Dependency,
   isPassedOver,
-  isSuspension,
   mainCondition,
 } from '../../../../../common/model/dependencies/linkedJob.ts';
 import { isStopRequested, STOPPED } from '../../../../../common/model/dependencies/stop.ts';
 import type { Reason } from '../../../../../common/model/reason.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
 import type { JobObject } from '../../../../../common/schema/mezzoKinds.ts';
-import { type AfterStatus, SKIP_CAUSE } from './attempts.ts';
+import { type AfterStatus, skipByCronJob } from './attempts.ts';
 import { describeCycle } from './cycle.ts';
 import type { Neighbours } from './neighbours.ts';
 import { type ParentView, recordedState, viewParent } from './parentView.ts';
@@ -23,6 +24,7 @@ interface Verdict {
   readonly reason: Reason;
   readonly message: string;
   readonly cause?: string;
+  readonly causeCode?: SkipCode;
 }
 
 export interface Gate extends Pick<Verdict, 'reason' | 'message'> {
@@ -99,10 +101,10 @@ export function decideGate(job: JobObject, jobs: Neighbours): Gate {
   };
 }
 
-function skipped(text: string): Verdict {
+function skipped({ code, text }: Skip): Verdict {
   const cause = text.slice(0, MAX_CAUSE_LENGTH);
-  const reason = isSuspension(cause) ? 'Suspended' : 'Skipped';
-  return { state: 'Skipped', reason, message: `skipped because ${cause}`, cause };
+  const reason = code === 'Suspended' ? 'Suspended' : 'Skipped';
+  return { state: 'Skipped', reason, message: `skipped because ${cause}`, cause, causeCode: code };
 }
 
 const waiting = (reason: Reason, message: string): Verdict => ({
@@ -112,17 +114,15 @@ const waiting = (reason: Reason, message: string): Verdict => ({
 });
 
 function skippedByCron({ job: { kind, metadata, status = {} } }: GateFacts): Verdict | undefined {
-  const cause = metadata.annotations?.[SKIP_CAUSE];
-  return cause === undefined || kind !== 'AdhocJob' || 'retry' in status
-    ? undefined
-    : skipped(cause);
+  const skip = skipByCronJob({ metadata });
+  return skip === undefined || kind !== 'AdhocJob' || 'retry' in status ? undefined : skipped(skip);
 }
 
 function stopped({ job }: GateFacts): Verdict | undefined {
   const isStopped = isStopRequested(job) || mainCondition(job)?.reason === STOPPED;
   return job.kind === 'AdhocJob' && isStopped
     ? {
-        ...skipped(`${job.metadata.name} was stopped on request`),
+        ...skipped({ code: 'Stopped', text: `${job.metadata.name} was stopped on request` }),
         reason: STOPPED,
         message: 'stopped on request before it started',
       }
@@ -135,7 +135,12 @@ function timedOut({ job, parents }: GateFacts): Verdict | undefined {
   const text = `waited longer than timeoutSeconds (${late.timeoutSeconds}) for ${late.text}`;
   return job.kind === 'ServiceJob'
     ? waiting('ParentTimedOut', `the job has ${text}; it keeps waiting`)
-    : skipped(job.status?.after?.cause ?? `${job.metadata.name} ${text}`);
+    : skipped(
+        storedSkip(job.status?.after) ?? {
+          code: 'WaitedTooLong',
+          text: `${job.metadata.name} ${text}`,
+        },
+      );
 }
 
 function inCycle({ job, jobs }: GateFacts): Verdict | undefined {
@@ -145,14 +150,14 @@ function inCycle({ job, jobs }: GateFacts): Verdict | undefined {
 
 function parentFailed({ job, parents }: GateFacts): Verdict | undefined {
   const all = parents.filter(({ state, until }) => state === 'Failed' && until !== 'Ended');
-  const failed = all.find(({ text }) => !isSuspension(text)) ?? all[0];
+  const failed = all.find(({ code }) => code !== 'Suspended') ?? all[0];
   if (failed === undefined) return undefined;
   return job.kind === 'ServiceJob'
     ? waiting(
         'ParentFailed',
         `waits for a repair (mezzo job retry), because ${failed.text.slice(0, MAX_CAUSE_LENGTH)}`,
       )
-    : skipped(failed.text);
+    : skipped({ code: failed.code ?? 'ParentFailed', text: failed.text });
 }
 
 function parentAwaited({ parents }: GateFacts): Verdict | undefined {

@@ -1,10 +1,11 @@
+import { storedSkip } from '../../../../../common/explain/storedPhrases.ts';
+import type { Skip, SkipCode } from '../../../../../common/model/causes/jobCause.ts';
 import {
   candidatesFor,
   type Dependency,
   isPassedOver,
   isSkipped,
   isStoppingTasks,
-  isSuspension,
   type LinkedJob,
   mainCondition,
   type Until,
@@ -33,6 +34,8 @@ export interface ParentView {
   readonly state: ParentState;
   /** For Waiting: the words after "waits for". For Failed: the first cause. */
   readonly text: string;
+  /** For Failed: the code of that cause, unless it is ParentFailed. */
+  readonly code?: SkipCode;
   /** For an AdhocJob that no longer waits for its own parents: see `attemptOf`. */
   readonly attempt?: string | undefined;
   /** For an AdhocJob: see `earlierSteps`. */
@@ -111,7 +114,7 @@ function viewMissing(child: JobObject, entry: Dependency, jobs: Neighbours): Par
   if (isBatch && jobs.hasLiveTasks(name)) return stopping(name);
   if (attempt === DELETED) return deleted(name);
   if (state === 'Succeeded' || state === 'Failed')
-    return { state, text: causeOfDeleted(child, name), attempt };
+    return { state, ...causeOfDeleted(child, name), attempt };
   const hasExisted = attempt === OPEN || before !== undefined || wasCreatedAfter(child, name, jobs);
   if (isBatch && hasExisted) return deleted(name);
   const text = `${kind === undefined ? '' : `${kind} `}${name}, which does not exist`;
@@ -140,11 +143,12 @@ function viewAdhocJob(parent: AdhocJobObject, until: Until, jobs: Neighbours): P
 }
 
 /** The stored cause belongs to the first failed parent. */
-function causeOfDeleted({ status }: JobObject, name: string): string {
+function causeOfDeleted({ status }: JobObject, name: string): Skip {
   const isFirst = status?.after?.parents.find(({ state }) => state === 'Failed')?.job === name;
-  const cause = (isFirst ? status?.after?.cause : undefined) ?? `${name} failed`;
-  const note = `; ${name} was deleted`;
-  return cause.endsWith(note) || isSuspension(cause) ? cause : `${cause}${note}`;
+  const stored = isFirst ? storedSkip(status?.after) : undefined;
+  const code = `ParentDeleted:${name}` as const;
+  if (stored?.code === code || stored?.code === 'Suspended') return stored;
+  return { code, text: `${stored?.text ?? `${name} failed`}; ${name} was deleted` };
 }
 
 function whyInvalid(
@@ -165,8 +169,9 @@ function viewJob(parent: LinkedJob, until: Until): ParentView {
   const { name } = parent.metadata;
   const { result, counts, after } = parent.status ?? {};
   if (result === 'Failed') {
-    const cause = isSkipped(parent) ? after?.cause : undefined;
-    return { state: result, text: cause ?? `${name} failed: ${mainCondition(parent)?.message}` };
+    const inherited = isSkipped(parent) ? storedSkip(after) : undefined;
+    const own = { text: `${name} failed: ${mainCondition(parent)?.message}` };
+    return { state: result, ...(inherited ?? own) };
   }
   const isReady = until === 'Ready' && (counts?.running ?? 0) > 0;
   return { state: result ?? (isReady ? 'Ready' : 'Waiting'), text: `${name} to ${GOALS[until]}` };
