@@ -2920,6 +2920,88 @@ spec:
                       description: Why the instances are pending, and what to do about it.
                       type: string
                       maxLength: 2048
+                    causes:
+                      description: The causes in the summary as data, for programs. The main cause comes first.
+                      type: array
+                      maxItems: 32
+                      items:
+                        type: object
+                        required:
+                          - code
+                        properties:
+                          code:
+                            description: The cause in CamelCase, such as RoleLimit or NoNodeFits.
+                            type: string
+                            maxLength: 64
+                          role:
+                            description: The role whose limit, share or setting is the cause.
+                            type: string
+                            maxLength: 1024
+                          pool:
+                            description: The pool to which the cause applies.
+                            type: string
+                            maxLength: 1024
+                          tier:
+                            description: The tier whose limit is the cause.
+                            type: string
+                            maxLength: 64
+                          nodes:
+                            description: The first nodes that the cause concerns.
+                            type: array
+                            maxItems: 4
+                            items:
+                              description: Name of a node.
+                              type: string
+                              maxLength: 253
+                            x-kubernetes-list-type: atomic
+                          detail:
+                            description: >-
+                              What else the cause is about, such as a check, a resource, a label or the start
+                              of a message.
+                            type: string
+                            maxLength: 256
+                          count:
+                            description: The number of nodes, Pods or tasks that the cause concerns.
+                            type: integer
+                            minimum: 0
+                            maximum: 2147483647
+                          until:
+                            description: When the cause ends at the latest.
+                            type: string
+                            maxLength: 64
+                          evictsNothing:
+                            description: True for a retry that takes only free capacity while it avoids nodes.
+                            type: boolean
+                          excesses:
+                            description: The limits that one more instance would exceed.
+                            type: array
+                            maxItems: 8
+                            items:
+                              type: object
+                              required:
+                                - resource
+                                - limit
+                                - consumed
+                                - requested
+                              properties:
+                                resource:
+                                  description: Name of the resource.
+                                  type: string
+                                  maxLength: 317
+                                limit:
+                                  description: The limit.
+                                  type: string
+                                  maxLength: 64
+                                consumed:
+                                  description: What counts against the limit now.
+                                  type: string
+                                  maxLength: 64
+                                requested:
+                                  description: What one more instance needs.
+                                  type: string
+                                  maxLength: 64
+                            x-kubernetes-list-type: atomic
+                      x-kubernetes-list-type: atomic
                     heldBack:
                       description: >-
                         Nodes that cannot run an instance, grouped by the first check that failed and its

@@ -1,3 +1,4 @@
+import { CLAUSE_SEPARATOR } from '../../common/explain/phrases.ts';
 import { frameworkNameOf } from '../../common/model/frameworkName.ts';
 import { jobWarnings } from '../../common/model/jobWarnings.ts';
 import { describeRefusals } from '../../common/model/refusedTasks.ts';
@@ -92,7 +93,7 @@ async function why({ cluster, args: [name = ''], options, now }: Call): Promise<
 function linesOf({ role, why: noOffers, waiting = [], notes = [] }: RoleReasons): string[] {
   const causes = waiting.flatMap(({ tasks, needs, since, summary }) => [
     `  ${tasks === 1 ? `1 task of ${needs} has` : `${tasks} tasks of ${needs} have`} waited since ${since}:`,
-    ...summary.split('; ').map((cause) => `    ${cause}`),
+    ...summary.split(CLAUSE_SEPARATOR).map((cause) => `    ${cause}`),
   ]);
   const [head, rest] = waiting.length > 0 ? ['', [noOffers, ...notes]] : [` ${noOffers}`, notes];
   return [`role ${role}:${head}`, ...causes, ...rest.map((note) => `  ${note}`)];

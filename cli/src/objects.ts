@@ -1,3 +1,4 @@
+import type { StoredWaitCauses } from '../../common/model/causes/storedWaitCause.ts';
 import type { TriggerSpec } from '../../common/model/cronTrigger.ts';
 import type { RefusedTasks } from '../../common/model/refusedTasks.ts';
 import type { Revision } from '../../common/model/revisions.ts';
@@ -88,6 +89,7 @@ export interface JobObject extends KubeObject {
     readonly pending?: {
       readonly instances: number;
       readonly summary: string;
+      readonly causes?: StoredWaitCauses;
       readonly position?: number;
     };
     readonly preempted?: readonly Eviction[];

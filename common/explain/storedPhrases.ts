@@ -8,11 +8,19 @@
 import type { EvictionRuleName } from '../model/causes/evictionRule.ts';
 import type { Skip, SkipCode } from '../model/causes/jobCause.ts';
 import type { StoredLossCause } from '../model/causes/stopCause.ts';
-import type { StoredWaitCause } from '../model/causes/storedWaitCause.ts';
+import type { StoredWaitCauses } from '../model/causes/storedWaitCause.ts';
 import type { StoredUpdateCause } from '../model/causes/updateCause.ts';
 
-/** Returns the causes in `status.pending.summary` of 0.7.0 on which a new leader acts. */
-export function waitCausesInSummary(summary: string): readonly StoredWaitCause[] {
+/** `status.pending` of a job or a PodSet. */
+export interface StoredWait {
+  readonly summary: string;
+  readonly causes?: StoredWaitCauses;
+}
+
+/** Returns the causes of a wait. Of one that 0.7.0 stored, it finds those on which a new leader acts. */
+export function causesOf(wait: StoredWait | undefined): StoredWaitCauses {
+  if (wait === undefined || wait.causes !== undefined) return wait?.causes;
+  const { summary } = wait;
   if (summary.includes(', and evicts nothing meanwhile'))
     return [{ code: 'RetryAvoidsNodes', evictsNothing: true }];
   return summary.includes('waiting for its turn') ? [{ code: 'WaitsForTurn' }] : [];

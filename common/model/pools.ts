@@ -63,15 +63,3 @@ export const withoutPoolWait = memoize((group: TaskGroup): TaskGroup => {
   const constraints = group.constraints.filter(({ isPoolWait }) => !isPoolWait);
   return constraints.length === group.constraints.length ? group : { ...group, constraints };
 });
-
-/** Returns the sentence of a pending summary that names the Pool which would help. */
-export const suggestPool = (label: string): string =>
-  `other roles hold more than their share of the nodes that it needs; a Pool with byLabel ${label} would share these nodes fairly`;
-
-/** Returns the label that `suggestPool` has put in a pending summary. */
-export const suggestedPoolIn = (summary: string): string | undefined =>
-  /; a Pool with byLabel ([\w./-]+) would share these nodes fairly/.exec(summary)?.[1];
-
-/** True if a pending summary says that a listed pool does not exist, or has no nodes. */
-export const namesMissingPool = (summary: string): boolean =>
-  /\bpool \S+ (does not exist|has no nodes)/.test(summary);

@@ -13,6 +13,3 @@ export const positionText = (position: number): string =>
   position <= MAX_EXACT
     ? `the job is number ${position} in the queue of its role`
     : `the job is among the first ${position.toLocaleString('en-US')} in the queue of its role`;
-
-/** A part of the reason of a job that waits behind the front of a backlog. */
-export const BEHIND_FRONT = 'equal jobs of its namespace are ahead of it';

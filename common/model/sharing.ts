@@ -21,19 +21,3 @@ export const UNLIMITED_PRODUCTION = 'UnlimitedProduction';
 
 export const isShareWarning = ({ type }: { readonly type: string }): boolean =>
   type === GUARANTEE_OCCUPIED || type === UNLIMITED_PRODUCTION;
-
-/** The words by which `mezzo doctor` recognises, in the reason of waiting work, that reclaim is off. */
-export const NOT_TAKEN_BACK = 'is not taken back unless';
-/** The words by which it recognises that essential Pods hold the room. */
-export const ARE_ESSENTIAL = 'Pods that are essential';
-
-/** A part of the reason of work that cannot start until a setting changes. */
-export const WAITING_IS_FUTILE = 'so waiting does not help';
-/** A part of the reason of work that is larger than every node. */
-export const EVEN_WHEN_EMPTY = 'even when empty;';
-
-/** A part of the reason of work whose limit is kept for the rollback of an update. */
-export const KEPT_FOR_ROLLBACK = 'capacity kept for rolling back these updates';
-
-/** A part of the reason of work whose limit is used by promises. */
-export const HELD_FOR_OTHERS = 'reserved for other waiting tasks';

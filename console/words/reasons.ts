@@ -1,3 +1,4 @@
+import type { Subject } from '../../common/explain/phrases.ts';
 import { capital } from './capital.ts';
 
 // The words for the operator's codes. `test/unit/consoleReasons.test.ts` checks that the tables are
@@ -81,9 +82,23 @@ export const CHECK_TEXTS = {
   BreaksNeededGang: 'Occupied by a gang that another waiting task needs',
 } as const;
 
-export function checkText(check: string): string {
+/** The texts that differ for the tasks of a framework, by `Code` or by `Code:detail`. */
+const FRAMEWORK_CHECK_TEXTS: Texts = {
+  HeldForThisJob: 'Reserved for a task of this framework',
+  TaskFailed: 'A task of the framework failed there',
+  OtherAgent: 'Not meant for this task',
+  HasInstance: 'Already has a task of this framework',
+  'Constraint:hostname': 'Not the requested node',
+};
+
+export function checkText(check: string, subject: Subject = 'job'): string {
   const at = check.indexOf(':');
   const [code, detail] = at < 0 ? [check, ''] : [check.slice(0, at), check.slice(at + 1)];
-  const text = (CHECK_TEXTS as Texts)[code] ?? `${reasonText(code)}${at < 0 ? '' : ': %'}`;
+  const own = subject === 'framework' ? FRAMEWORK_CHECK_TEXTS : {};
+  const text =
+    own[check] ??
+    own[code] ??
+    (CHECK_TEXTS as Texts)[code] ??
+    `${reasonText(code)}${at < 0 ? '' : ': %'}`;
   return text.replace('%', () => detail);
 }

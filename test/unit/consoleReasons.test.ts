@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import type { VetoCode } from '../../common/model/causes/veto.ts';
 import {
   CHECK_TEXTS,
   checkText,
@@ -6,7 +7,6 @@ import {
   ruleText,
   withRuleTexts,
 } from '../../console/words/reasons.ts';
-import type { VetoCode } from '../../operator/src/placement/vetoes.ts';
 import { PREEMPTION_RULES } from '../../operator/src/sharing/rank.ts';
 
 /** A veto without a text does not compile. `vetoText` never writes `AgentUnschedulable`. */

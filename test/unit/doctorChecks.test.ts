@@ -6,11 +6,11 @@ import type { Facts } from '../../cli/src/doctor/facts.ts';
 import { podFactOf } from '../../cli/src/doctor/podFact.ts';
 import type { Grant } from '../../cli/src/doctor/rbac.ts';
 import { contentsOf } from '../../cli/src/doctor/releaseContents.ts';
+import { howToTurnOn } from '../../common/explain/waits/shareWording.ts';
 import { suggestPool } from '../../common/model/pools.ts';
 import { WAITING_IS_FUTILE } from '../../common/model/sharing.ts';
 import { BATCH_JOBS } from '../../common/schema/kubeKinds.ts';
 import { largerThanAll, moreThanEverLent } from '../../operator/src/placement/tooLarge.ts';
-import { howToTurnOn } from '../../operator/src/sharing/describeShare.ts';
 import {
   grant,
   HEALTHY,

@@ -1,3 +1,4 @@
+import type { StoredWaitCauses } from '../../../common/model/causes/storedWaitCause.ts';
 import type { Unheeded } from '../../../common/schema/decideUnheeded.ts';
 import type { OperatorHealth } from '../../../common/schema/http/operatorHealth.ts';
 import type { DisruptionBudget } from '../../../common/schema/kubeObjects.ts';
@@ -47,7 +48,12 @@ export interface Work {
   readonly tier?: string | undefined;
   readonly conditions: readonly Condition[];
   readonly pending?:
-    | { readonly since?: string; readonly summary: string; readonly heldBack?: readonly unknown[] }
+    | {
+        readonly since?: string;
+        readonly summary: string;
+        readonly causes?: StoredWaitCauses;
+        readonly heldBack?: readonly unknown[];
+      }
     | undefined;
   readonly hasEnded?: boolean;
   /** When the last update of a ServiceJob began. */

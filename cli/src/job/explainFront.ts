@@ -1,12 +1,18 @@
+import { findCause, type StoredWaitCauses } from '../../../common/model/causes/storedWaitCause.ts';
 import { equalJson } from '../../../common/model/hash.ts';
-import { BEHIND_FRONT } from '../../../common/model/queuePosition.ts';
 
 export interface WaitingJob {
   /** Such as `Job report`. */
   readonly title: string;
   /** Its role, rank, size and placement rules. */
   readonly needs: unknown;
-  readonly pending: { readonly since?: string | undefined; readonly summary: string } | undefined;
+  readonly pending:
+    | {
+        readonly since?: string | undefined;
+        readonly summary: string;
+        readonly causes?: StoredWaitCauses;
+      }
+    | undefined;
 }
 
 /**
@@ -27,4 +33,4 @@ export async function explainFront(
 }
 
 const isBehind = ({ pending }: WaitingJob): boolean =>
-  pending?.summary.includes(BEHIND_FRONT) === true;
+  findCause(pending?.causes, 'BehindBacklog') !== undefined;

@@ -1,3 +1,5 @@
+import { CLAUSE_SEPARATOR } from '../../../common/explain/phrases.ts';
+import { hasCode } from '../../../common/model/causes/storedWaitCause.ts';
 import { countedVerb } from '../../../common/model/countedVerb.ts';
 import { desiredInstances } from '../../../common/model/desiredInstances.ts';
 import { jobWarnings } from '../../../common/model/jobWarnings.ts';
@@ -17,12 +19,6 @@ export const whyOf = (job: JobObject | CronObject): string =>
   'the operator has not reported on the job yet, which can take 30 seconds in a busy cluster; if this does not change, check that it runs: kubectl get pods -A -l app.kubernetes.io/name=mezzo';
 
 /**
- * Start of the retry time that is appended to the reason in `status.pending`. The job's condition
- * omits the retry time, because the condition changes only when the state changes.
- */
-const NEXT_TRY = '; next try at ';
-
-/**
  * Combines the job's condition message with the reason in `status.pending`, as the console does.
  * The reason is appended if the message does not already contain it. That is the case for a failed
  * or waiting update.
@@ -31,8 +27,10 @@ export function explainJob(job: JobObject): string {
   const message = whyOf(job);
   const { pending } = job.status ?? {};
   if (pending === undefined) return message;
-  const { instances, summary, position } = pending;
-  const [reason = ''] = summary.split(NEXT_TRY);
+  const { instances, summary, causes, position } = pending;
+  // The condition omits the last clause if that is the time of the next try.
+  const hasNextTry = hasCode(causes?.at(-1), 'NextTry');
+  const reason = hasNextTry ? summary.slice(0, summary.lastIndexOf(CLAUSE_SEPARATOR)) : summary;
   const why = message.includes(reason)
     ? message.replace(reason, () => summary)
     : `${message}\n${countedVerb(instances, 'wait')}: ${summary}`;

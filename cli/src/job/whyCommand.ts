@@ -9,7 +9,7 @@ import { presentReports, withReport } from '../operator/presentReports.ts';
 import { explainFront, type WaitingJob } from './explainFront.ts';
 import { FoundCronJob, findJob, resourceOf } from './findJob.ts';
 import { describeLastEviction } from './lastEviction.ts';
-import { explainJob, hasEnded, warningLines, whyOf } from './show.ts';
+import { conditionOf, explainJob, hasEnded, warningLines, whyOf } from './show.ts';
 
 async function why({ cluster, args: [name = ''], options, now }: Call): Promise<Answer> {
   try {
@@ -22,7 +22,7 @@ async function why({ cluster, args: [name = ''], options, now }: Call): Promise<
       text: [...unheededOf(job), explainJob(job), ...warningLines(job), ...ofFront, ...lost].join(
         '\n',
       ),
-      data: job.status?.conditions ?? [],
+      data: conditionsWithCauses(job),
     };
   } catch (error) {
     if (error instanceof FoundCronJob)
@@ -34,6 +34,14 @@ async function why({ cluster, args: [name = ''], options, now }: Call): Promise<
       };
     throw error;
   }
+}
+
+/** The condition that sums the job up also gets the causes for which its instances wait. */
+function conditionsWithCauses(job: JobObject) {
+  const { conditions = [], pending } = job.status ?? {};
+  return conditions.map((condition) =>
+    condition === conditionOf(job) ? { ...condition, causes: pending?.causes } : condition,
+  );
 }
 
 /** A result is stored at once, so the operator knows no more about a job that has ended. */

@@ -32,12 +32,18 @@ export interface LimitInTheWay extends InRole {
   readonly tier?: Tier | undefined;
 }
 
-/** Nodes that refuse a task for the same reason. */
-export interface RefusingNodes {
+/** Why a node refuses a task. */
+export interface Refusal {
   readonly veto: Veto;
-  readonly count: number;
-  /** Set if the search for victims has met a limit on these nodes. */
+  /** Set if the search for victims has met a limit there. */
   readonly limit?: LimitInTheWay | undefined;
+  /** Set if the search would have needed more than this many victims there. */
+  readonly maxVictims?: number | undefined;
+}
+
+/** Nodes that refuse a task for the same reason. */
+export interface RefusingNodes extends Refusal {
+  readonly count: number;
 }
 
 /** What the nodes say about the task. Its *own* node is the one to which `spec.perAgent` ties it. */
@@ -110,30 +116,33 @@ export type QuotaCause =
 export type EvictionBlocker =
   /** `message` names the PodDisruptionBudget, or gives the API server's refusal. */
   | { kind: 'DisruptionBudget'; message: string }
-  | { kind: 'Rollout'; service: string; extraPod: string }
+  | { kind: 'Rollout'; service: string | undefined; extraPod: string }
   | { kind: 'Contest'; pod: string; sinceMs: number; untilMs: number; waitingRole: string }
   | {
       kind: 'EssentialPods';
       pod: string;
-      namespace: string;
+      namespace: string | undefined;
       /** What makes the Pod essential, as a verb phrase. */
-      why: string;
+      why: string | undefined;
       remedy: 'limitProduction' | 'relaxBudget' | 'labelNamespace';
       /** Set if the Pod is within the fair share of its role. */
       withinShare?: { role: string; waitingRole: string } | undefined;
     };
 
-/** Why no running task moves to another node. */
+/** Why no running task moves, in the order in which the search for moves meets these obstacles. */
+export const MOVE_HINDRANCES = [
+  'noRoom',
+  'fixed',
+  'tooMany',
+  'noPlace',
+  'budget',
+  'limit',
+  'oneAgent',
+  'tooLong',
+] as const;
+
 export interface MoveHindrance {
-  readonly kind:
-    | 'noRoom'
-    | 'fixed'
-    | 'tooMany'
-    | 'noPlace'
-    | 'budget'
-    | 'limit'
-    | 'oneAgent'
-    | 'tooLong';
+  readonly kind: (typeof MOVE_HINDRANCES)[number];
   /** Completes the sentence of the kind. */
   readonly detail?: string | undefined;
 }
@@ -251,6 +260,7 @@ export type WorkloadCause =
   /** Advice that nothing acts on. */
   | { code: 'Note'; message: string }
   | { code: 'BackingOff' }
+  | { code: 'NextTry'; untilMs: number }
   | { code: 'SidecarsStopping' }
   | { code: 'PodBeingDeleted' }
   | { code: 'EarlierTaskOnNode' }

@@ -1,8 +1,8 @@
+import { hasCode, type StoredWaitCause, type StoredWaitCauses } from '../causes/storedWaitCause.ts';
+import type { EvictionBlocker } from '../causes/waitCause.ts';
 import { groupBy } from '../groupBy.ts';
 import { jobWarnings } from '../jobWarnings.ts';
-import { namesMissingPool, suggestedPoolIn } from '../pools.ts';
 import { isProgressCondition } from '../progress.ts';
-import { ARE_ESSENTIAL, NOT_TAKEN_BACK, WAITING_IS_FUTILE } from '../sharing.ts';
 import { parseTime } from '../timestamps.ts';
 import { ORDINARY_REASONS } from './ordinaryReasons.ts';
 import { PROBLEM_RULES, type ProblemName } from './problemTable.ts';
@@ -73,15 +73,20 @@ export const problemsIn = (
     return name === undefined ? [] : { name, message: condition.message, since };
   });
 
-/** The causes in a pending summary that need a person. A check of doctor has the name of its cause. */
+/** The causes of a wait that need a person. A check of doctor has the name of its row. */
 export const WAITING_PROBLEMS = {
-  ReclaimOff: (summary: string) => summary.includes(NOT_TAKEN_BACK),
-  EssentialPodsKeepRoom: (summary: string) => summary.includes(ARE_ESSENTIAL),
-  PoolWouldHelp: (summary: string) => suggestedPoolIn(summary) !== undefined,
-  PoolWithoutNodes: namesMissingPool,
-  NeverFits: (summary: string) => summary.includes(WAITING_IS_FUTILE),
-} as const;
+  ReclaimOff: (cause) => hasCode(cause, 'ReclaimOff'),
+  EssentialPodsKeepRoom: (cause) =>
+    hasCode(cause, 'EssentialPodsBorrow') ||
+    (hasCode(cause, 'PreemptionBlocked') && cause.detail === ESSENTIAL_PODS),
+  PoolWouldHelp: (cause) => hasCode(cause, 'PoolWouldHelp'),
+  PoolWithoutNodes: (cause) => hasCode(cause, 'UnknownPool', 'PoolWithoutNodes'),
+  NeverFits: (cause) =>
+    hasCode(cause, 'LargerThanTierLimit', 'OversubscriptionOff', 'MoreThanEverLent'),
+} as const satisfies Record<string, (cause: StoredWaitCause) => boolean>;
 
-/** True if the cause in a pending summary is a problem, however short the wait has been. */
-export const isWaitingProblem = (summary = ''): boolean =>
-  Object.values(WAITING_PROBLEMS).some((isIn) => isIn(summary));
+const ESSENTIAL_PODS: EvictionBlocker['kind'] = 'EssentialPods';
+
+/** True if a cause of the wait is a problem, however short the wait has been. */
+export const isWaitingProblem = (causes: StoredWaitCauses = []): boolean =>
+  Object.values(WAITING_PROBLEMS).some((isProblem) => causes.some(isProblem));

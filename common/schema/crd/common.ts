@@ -6,6 +6,7 @@ import { imageReference } from './image.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
 import { Processes, processRules, Runner } from './processes.ts';
 import { PullSecrets, TaskEnv, TaskEnvFrom, TaskVolumes } from './taskInputs.ts';
+import { WaitCauses } from './waitCauses.ts';
 
 /** Shapes that several kinds share. Field names are API: renaming one is a breaking change. */
 
@@ -310,6 +311,7 @@ export const PendingExplanation = z
       "Position of the job in its role's queue, from 1. A position above 10 is rounded up to 100, 1000 and so on.",
     ).optional(),
     summary: text(2048, 'Why the instances are pending, and what to do about it.'),
+    causes: WaitCauses.optional(),
     heldBack: z
       .array(
         z.object({

@@ -5,6 +5,8 @@ import { kube } from './kubeMeta.ts';
 
 /** Maximum number of tasks that move for one waiting instance. */
 export const MAX_MOVED_PER_INSTANCE = 8;
+/** Maximum number of tasks that move for one workload at a time. */
+export const MAX_MOVED = 32;
 /** Maximum number of entries in `status.moves`. */
 export const MAX_RECENT_MOVES = 64;
 

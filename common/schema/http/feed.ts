@@ -1,3 +1,4 @@
+import type { StoredWaitCauses } from '../../model/causes/storedWaitCause.ts';
 import type { Trigger } from '../../model/cronTrigger.ts';
 import type { Dependency } from '../../model/dependencies/linkedJob.ts';
 import type { Round } from '../../model/dependencies/round.ts';
@@ -115,6 +116,8 @@ interface JobRow extends Omit<FeedSums, 'offered'>, VersionedRow, ReportingRow {
   readonly waitingSince?: number | undefined;
   /** Human-readable reason why the job waits, failed or was skipped, or a CronJob is not ready. */
   readonly why?: string | undefined;
+  /** `status.pending.causes`, if `why` is the summary of a wait. */
+  readonly causes?: StoredWaitCauses;
   /** Result of a job that has ended. */
   readonly result?: 'Succeeded' | 'Failed' | undefined;
   /** Set for an AdhocJob that was stopped on request. Its result is `Failed`. */
@@ -301,6 +304,7 @@ export const FEED_COLUMNS = {
     'updateHeld',
     'problems',
     'stopped',
+    'causes',
   ],
   agents: [
     'agent',

@@ -1,3 +1,5 @@
+import type { StoredWaitCause } from '../../model/causes/storedWaitCause.ts';
+
 type Quantities = { readonly [resource: string]: string };
 
 /** Equal tasks of a REQUEST that have not been launched. */
@@ -8,8 +10,9 @@ export interface RequestedTasks {
   readonly resources: Quantities;
   readonly revocable: Quantities;
   readonly since: string;
-  /** This field and the next are as in `status.pending` of a job. */
+  /** This field and the next two are as in `status.pending` of a job. */
   readonly summary: string;
+  readonly causes: readonly StoredWaitCause[];
   readonly heldBack: readonly {
     readonly check: string;
     readonly cause?: string;

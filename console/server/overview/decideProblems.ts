@@ -1,10 +1,11 @@
+import { CLAUSE_SEPARATOR } from '../../../common/explain/phrases.ts';
+import { reachedLimit } from '../../../common/model/causes/storedWaitCause.ts';
 import { sumFigures } from '../../../common/model/nodeFigures.ts';
 import { isWaitingProblem } from '../../../common/model/problems/problemOf.ts';
 import { isEmpty } from '../../../common/model/resources.ts';
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import { WAIT_MS } from '../../../common/model/servicePatience.ts';
 import type { FeedRows } from '../../../common/schema/http/feed.ts';
-import { reachedLimit } from '../../reachedLimit.ts';
 import { excessOn } from '../../resources.ts';
 import { byRole } from '../../roleShares.ts';
 import type { OperatorState, Problem } from '../../wire.ts';
@@ -221,8 +222,8 @@ const overCommittedQuotas: Rule = ({ roles }) =>
   });
 
 /** Returns how long a job may wait. It is no longer than `mezzo doctor` allows. */
-function patienceOf({ job, tier, tasks, counts, why }: FeedRows['jobs']): number {
-  if (isWaitingProblem(why)) return BLOCKED_MS;
+function patienceOf({ job, tier, tasks, counts, why, causes }: FeedRows['jobs']): number {
+  if (isWaitingProblem(causes)) return BLOCKED_MS;
   if (!SERVICE.test(job) || tier === 'revocable' || counts?.['running']) return WAITS_MS;
   return tasks === 0 && why !== undefined ? BLOCKED_MS : WAIT_MS;
 }
@@ -319,7 +320,9 @@ const disconnectedFrameworks: Rule = ({ frameworks }) =>
 const repeatsProblem = ({ why, problems = [] }: FeedRows['jobs'], nowMs: number): boolean =>
   problems.some(
     ({ message, dueAt = 0 }) =>
-      dueAt <= nowMs && why !== undefined && message.includes(why.split('; ')[0] ?? why),
+      dueAt <= nowMs &&
+      why !== undefined &&
+      message.includes(why.split(CLAUSE_SEPARATOR)[0] ?? why),
   );
 
 /** Reports all problems in the statuses of jobs, except those that an earlier rule describes. */
@@ -358,8 +361,8 @@ const RULES: readonly Rule[] = [
 ];
 
 /** An owner with Pods in several roles has one summary, which may be about another of its roles. */
-function blockingLimit({ role, why }: FeedRows['jobs']) {
-  const limit = reachedLimit(why);
+function blockingLimit({ role, causes }: FeedRows['jobs']) {
+  const limit = reachedLimit(causes);
   return limit !== undefined && isWithin(role, limit.role) ? limit : undefined;
 }
 

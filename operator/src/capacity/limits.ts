@@ -11,11 +11,9 @@ import {
   sumOf,
 } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
-import { WAITING_IS_FUTILE } from '../../../common/model/sharing.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { chargeReservations } from '../allocator/chargeReservations.ts';
 import { specsByPath } from '../allocator/quotaCheck.ts';
-import type { TierExcess } from '../allocator/tierCheck.ts';
 import type {
   Allocation,
   AllocatorAgent,
@@ -126,19 +124,4 @@ export function describeOverrun({ limit, resource, total, promised }: Overrun): 
   const where = pool === undefined ? '' : ` in pool ${pool}`;
   const counting = promised === 0 ? '' : ` (counting ${text(promised)} reserved for other tasks)`;
   return `takes ${holder} to ${resource} ${text(total)}${where}${counting}, above its limit of ${text(amountOf(amounts, resource))}`;
-}
-
-/**
- * Formats a message such as `Quota q limits tier preemptible of role eng to cpus 2: its tasks hold
- * 1500m and one more needs 1`.
- */
-export function tierExcessSentence(excess: TierExcess, quota?: string): string {
-  const { role, tier, resource, limit, consumed, requested } = excess;
-  const text = (amount: number): string => formatQuantity(resource, amount);
-  const who = quota === undefined ? `the quota of role ${role}` : `Quota ${quota}`;
-  const remedy =
-    requested > limit
-      ? `, which is more than the whole limit, ${WAITING_IS_FUTILE}; raise spec.tierLimits or ask for less`
-      : '; raise spec.tierLimits or stop other tasks of the tier';
-  return `${who} limits tier ${tier} of role ${role} to ${resource} ${text(limit)}: its tasks hold ${text(consumed)} and one more needs ${text(requested)}${remedy}`;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { shortList } from './rolePermissions.ts';
+import { shortList } from '../../../common/explain/phrases.ts';
 
 test.each([
   [8, '0, 1, 2, 3, 4, 5, 6, 7'],

@@ -1,17 +1,9 @@
+import { shortList } from '../../../common/explain/phrases.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import type { JobFault, Tier } from '../../../common/model/job.ts';
 import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { decideAccess, roleOfNamespace, type Tenancy } from '../../../common/schema/roleAccess.ts';
 import { DEFAULT_ROLE } from './roleTable.ts';
-
-/** Maximum number of roles or namespaces that a message lists. */
-const MAX_LISTED = 8;
-
-/** Joins the first names for a message, and counts the others. */
-export function shortList(names: readonly string[], most = MAX_LISTED): string {
-  const others = names.length - most;
-  return names.slice(0, most).join(', ') + (others > 0 ? ` and ${others} more` : '');
-}
 
 /** Returns why new work of a namespace may not use the role. */
 export function namespaceFault(

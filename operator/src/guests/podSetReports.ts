@@ -1,3 +1,5 @@
+import { MAX_SUMMARY } from '../../../common/explain/waits/describeWait.ts';
+import { storeCauses } from '../../../common/explain/waits/storeCauses.ts';
 import { ADMISSION_GATE, GUEST_SETTING, NO_AGENT } from '../../../common/model/guest.ts';
 import { roundedPosition } from '../../../common/model/queuePosition.ts';
 import { KUEUE_SETTING } from '../../../common/model/queues.ts';
@@ -5,7 +7,6 @@ import { isoTime } from '../../../common/model/timestamps.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { hasOtherScheduler, settingOf } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { MAX_SUMMARY } from '../placement/decidePendingReport.ts';
 import type { StatusPace } from '../runtime/statusPace.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
 import { placesOf } from '../scheduler/records/accumulationRecords.ts';
@@ -87,7 +88,7 @@ export class PodSetReports {
       pace.noteChange(queue.key);
       return undefined;
     }
-    const { reason, message, heldBack, pods } = reported[0];
+    const { reason, message, causes, heldBack, pods } = reported[0];
     // The status has one reason, so it names a Pod unless the reason holds for the whole owner.
     const isGeneral =
       reported.every((report) => report.message === message) &&
@@ -98,6 +99,7 @@ export class PodSetReports {
       instances: queue.entries.size,
       since: isoTime(oldest.sinceMs),
       summary: summary.slice(0, MAX_SUMMARY),
+      causes: storeCauses(causes ?? [{ code: 'Fault', message }]),
       ...(heldBack && { heldBack: heldBack.map((row) => ({ ...row })) }),
       ...(position !== undefined && { position: roundedPosition(position) }),
     };

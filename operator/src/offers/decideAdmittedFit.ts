@@ -1,3 +1,4 @@
+import { amountsText } from '../../../common/explain/phrases.ts';
 import {
   amountOf,
   isEmpty,
@@ -16,7 +17,6 @@ import { freeParts, isTaken, roomBeside } from '../capacity/roomFor.ts';
 import { taintsOf } from '../capacity/taintsOf.ts';
 import { selectsNode } from '../placement/podRules/nodeSelector.ts';
 import { readPlacement } from '../placement/podRules/placementOf.ts';
-import { amountsText } from '../placement/tooLarge.ts';
 import type { AdmissionEffect } from '../tasks/admissionEffects.ts';
 import type { LaunchFailure } from '../tasks/launchFailure.ts';
 import { splitRevocable, type TaskView } from '../tasks/taskView.ts';

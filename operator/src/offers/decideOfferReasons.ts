@@ -1,3 +1,4 @@
+import { countOf } from '../../../common/explain/phrases.ts';
 import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { HeldBack, HoldBackCheck } from '../allocator/types.ts';
@@ -122,6 +123,3 @@ function timeText(ms: number): string {
   if (ms < 2 * MINUTE) return `${Math.max(1, Math.ceil(ms / 1_000))} s`;
   return ms < 2 * HOUR ? `${Math.ceil(ms / MINUTE)} min` : `${Math.ceil(ms / HOUR)} h`;
 }
-
-export const countOf = (number: number, thing: string): string =>
-  `${number} ${thing}${number === 1 ? '' : 's'}`;

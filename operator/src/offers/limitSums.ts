@@ -1,3 +1,4 @@
+import { describeTierLimit } from '../../../common/explain/waits/quotaWording.ts';
 import { type AgentId, agentId, rolePath } from '../../../common/model/ids.ts';
 import { memoize } from '../../../common/model/memo.ts';
 import { poolOf } from '../../../common/model/pools.ts';
@@ -32,7 +33,6 @@ import {
   type Limit,
   type LimitUse,
   scopeKey,
-  tierExcessSentence,
   totalChargeOf,
 } from '../capacity/limits.ts';
 import { poolOfAgentOrDefault } from '../capacity/poolBook.ts';
@@ -141,9 +141,12 @@ export class LimitSums implements LimitUse {
     const requested = amountOf(chargeOf(charge, limit), resource);
     const consumed = total - promised - requested;
     const excess = { role: limit.role, tier: task.tier, resource, consumed, requested };
-    const sentence = tierExcessSentence(
+    const sentence = describeTierLimit(
       { ...excess, limit: amountOf(limit.amounts, resource) },
-      gatherRoleTable(this.#sources.world).quotaOf.get(rolePath(limit.role))?.metadata.name,
+      {
+        quota: gatherRoleTable(this.#sources.world).quotaOf.get(rolePath(limit.role))?.metadata
+          .name,
+      },
     );
     if (promised === 0) return sentence;
     return `${sentence}; ${formatQuantity(resource, promised)} ${resource} of the limit is reserved for other tasks`;

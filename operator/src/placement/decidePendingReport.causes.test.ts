@@ -24,12 +24,12 @@ import {
   waitingGroup,
 } from '../../../test/support/preemptionState.ts';
 import { reclaiming } from '../../../test/support/shareBooks.ts';
+import { UNCOUNTED } from './countAgents.ts';
 import {
   decidePendingReport,
   type PendingReport,
   type PreemptionNotes,
   reportIntervalMs,
-  UNCOUNTED,
   wordReport,
 } from './decidePendingReport.ts';
 

@@ -1,3 +1,4 @@
+import { describeWait } from '../../../common/explain/waits/describeWait.ts';
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { lazy, memoize } from '../../../common/model/memo.ts';
@@ -5,9 +6,10 @@ import { poolOf, poolsToTry } from '../../../common/model/pools.ts';
 import { fits, type Resources } from '../../../common/model/resources.ts';
 import { poolsAmong } from '../allocator/poolRoles.ts';
 import { chargedNow } from './chargedNow.ts';
-import { decidePendingReport, exceedsAllowedAgents } from './decidePendingReport.ts';
-import { describeLimit, usablePools } from './describeLimit.ts';
+import { exceedsAllowedAgents } from './countAgents.ts';
+import { decidePendingReport } from './decidePendingReport.ts';
 import { type AgentHost, checksReading, failedCheck } from './fitChecks.ts';
+import { limitCauses, usablePools } from './limitCauses.ts';
 import { quotaVeto, replacedBy, requestOn } from './quotaChecks.ts';
 import { poolAt } from './quotaUse.ts';
 import type { ExistingTask, Simulation } from './simulation.ts';
@@ -81,7 +83,7 @@ export function decideReplaceable<Task extends ExistingTask>(
   if (exceedsAllowedAgents(simulation, group))
     return {
       tasks: [],
-      held: decidePendingReport(simulation, group).summary,
+      held: describeWait(decidePendingReport(simulation, group).causes),
       unplaced: unplaced(),
     };
   const hasEvicted = served !== undefined || simulation.isAfterEvictions;
@@ -162,9 +164,11 @@ function isOpenTo(simulation: Simulation, agent: AgentId, group: TaskGroup): boo
  * in the Quota's status.
  */
 function whyNoRoom(simulation: Simulation, group: TaskGroup): string {
-  const { summary } = decidePendingReport(simulation, group);
-  return 'summary' in (quotaVeto(simulation.quota, group) ?? {}) ||
-    describeLimit(simulation, group, usablePools(simulation, group)) !== undefined
+  const summary = describeWait(decidePendingReport(simulation, group).causes);
+  const isAtLimit =
+    quotaVeto(simulation.quota, group)?.causes !== undefined ||
+    limitCauses(simulation, group, usablePools(simulation, group)) !== undefined;
+  return isAtLimit
     ? `${summary}; these figures leave out the instance that would be stopped`
     : summary;
 }

@@ -1,3 +1,5 @@
+import type { Veto, VetoCode } from '../../../common/model/causes/veto.ts';
+import { closedVeto } from '../../../common/model/causes/veto.ts';
 import { isPausedFor } from '../../../common/model/devicePause.ts';
 import type { AgentId, RolePath } from '../../../common/model/ids.ts';
 import type { PlacementConstraint, TaskGroup } from '../../../common/model/job.ts';
@@ -13,7 +15,6 @@ import type { AllocatorAgent, QuotaScope } from '../allocator/types.ts';
 import { brokenConstraint } from './constraints.ts';
 import type { PlacementRules } from './podRules/placementRules.ts';
 import type { Refusal } from './refusals.ts';
-import { closedVeto, type Veto, type VetoCode } from './vetoes.ts';
 
 /** The resources that one role may use on an agent. */
 export interface Host {

@@ -1,3 +1,7 @@
+import { inPool } from '../../../common/explain/phrases.ts';
+import type { Veto } from '../../../common/model/causes/veto.ts';
+import type { WaitCause } from '../../../common/model/causes/waitCause.ts';
+import { stableJson } from '../../../common/model/hash.ts';
 import { type Replaced, type TaskGroup, TIER_RANK } from '../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../common/model/memo.ts';
 import { poolOf } from '../../../common/model/pools.ts';
@@ -11,20 +15,18 @@ import {
   type Resources,
 } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
-import { KEPT_FOR_ROLLBACK } from '../../../common/model/sharing.ts';
-import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { freeBackingOf } from '../allocator/backing.ts';
 import { blockingGuarantee } from '../allocator/guaranteeCheck.ts';
 import { linkedResources, PoolGuarantees } from '../allocator/poolGuarantees.ts';
 import { poolsWithQuota } from '../allocator/poolRoles.ts';
 import { limitExcesses, type QuotaExcess, specsByPath } from '../allocator/quotaCheck.ts';
+import type { TierExcess } from '../allocator/tierCheck.ts';
 import { tierExcesses } from '../allocator/tierCheck.ts';
 import type { AllocatorAgent, Backing, QuotaScope, RoleConsumption } from '../allocator/types.ts';
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
-import { scopeKey, tierExcessSentence } from '../capacity/limits.ts';
+import { scopeKey } from '../capacity/limits.ts';
 import { type LedgerEntry, type QuotaLedger, withPromised } from '../capacity/quotaLedger.ts';
 import { withSummedPromises } from '../capacity/summedPromises.ts';
-import { describeUnreadableQuota } from '../runtime/rules/substituteLimits.ts';
 import type { AgentHost } from './fitChecks.ts';
 import { keptFrom } from './heldQuota.ts';
 import {
@@ -35,17 +37,13 @@ import {
   unreserved,
   useIn,
 } from './quotaUse.ts';
-import type { Veto } from './vetoes.ts';
 
 export { type ChargedTask, mayBorrow, type QuotaUse, quotaUseOf, withTask } from './quotaUse.ts';
 
 /** A veto by a limit or by a guarantee. */
 export interface QuotaVeto extends Veto {
-  /**
-   * Describes the exceeded limit. A veto by a guarantee has no summary, because such a veto differs
-   * from agent to agent.
-   */
-  readonly summary?: string;
+  /** Set for a veto by a limit. Returns the exceeded limits, for a pending report. */
+  readonly causes?: () => readonly WaitCause[];
   /**
    * The name of the lacking resource. If a limit causes the veto, `limitOf` names the role with
    * that limit.
@@ -143,14 +141,16 @@ const withoutOwnHolds = memoize((use: QuotaUse) =>
 );
 
 /** Names the updates whose rollback quota counts in one of these limits. */
-function rollbackRemark(rollbacks: QuotaLedger, limits: readonly QuotaScope[]): string {
+function rollbackCauses(
+  rollbacks: QuotaLedger,
+  limits: readonly QuotaScope[],
+): readonly WaitCause[] {
   const keys = limits.map(scopeKey);
   const counted = rollbacks.filter(
     ({ limit, promised }) => keys.includes(limit.key) && !isEmpty(promised),
   );
   const jobs = new Set(counted.map(({ jobKey }) => jobKey.slice(jobKey.indexOf('/') + 1)));
-  if (jobs.size === 0) return '';
-  return `; ${KEPT_FOR_ROLLBACK} also counts as consumed: ${[...jobs].slice(0, 4).join(', ')}`;
+  return jobs.size === 0 ? [] : [{ code: 'KeptForRollback', jobs: [...jobs] }];
 }
 
 /** Returns the quota request for one more task on an agent. The task uses reserved room first. */
@@ -198,12 +198,17 @@ function tierLimitVeto(use: QuotaUse, request: QuotaRequest): QuotaVeto | undefi
     code: 'TierLimit',
     resource: excess.resource,
     limitOf: excess.role,
-    summary:
-      excesses.map((each) => tierExcessSentence(each)).join('; ') +
-      rollbackRemark(rollbacks, excesses),
+    causes: () => [...excesses.map(tierCause), ...rollbackCauses(rollbacks, excesses)],
     isEasedBy,
   });
 }
+
+const tierCause = ({ role, tier, ...excess }: TierExcess): WaitCause => ({
+  code: excess.requested > excess.limit ? 'LargerThanTierLimit' : 'TierLimit',
+  role,
+  tier,
+  excesses: [excess],
+});
 
 /**
  * The limit of a refused Quota may be a typing error, so no task is evicted to get below it. If a role
@@ -212,15 +217,16 @@ function tierLimitVeto(use: QuotaUse, request: QuotaRequest): QuotaVeto | undefi
 function withRefusedQuota(
   { roles }: QuotaUse,
   excesses: readonly { readonly role: string }[],
-  veto: QuotaVeto,
+  veto: QuotaVeto & Required<Pick<QuotaVeto, 'causes'>>,
 ): QuotaVeto {
   const spec = excesses.map(({ role }) => specsByPath(roles).get(role)).find((each) => each?.fault);
   if (spec?.fault === undefined) return veto;
-  const summary =
-    spec.fault.kind === 'refused'
-      ? `${veto.summary}; the Quota of ${spec.path} was refused, so it evicts nothing: correct it as \`mezzo quota\` says`
-      : describeUnreadableQuota(spec.fault.quota, spec.path);
-  return { ...veto, summary, isEasedBy: () => false };
+  const { fault, path: role } = spec;
+  const causes = (): readonly WaitCause[] =>
+    fault.kind === 'refused'
+      ? [...veto.causes(), { code: 'QuotaRefused', role }]
+      : [{ code: 'QuotaUnreadable', role, quota: fault.quota }];
+  return { ...veto, causes, isEasedBy: () => false };
 }
 
 function guaranteeVeto(use: QuotaUse, request: QuotaRequest): QuotaVeto | undefined {
@@ -253,10 +259,6 @@ function guaranteeVeto(use: QuotaUse, request: QuotaRequest): QuotaVeto | undefi
     isFutile,
   };
 }
-
-/** Returns the words that follow a limit or a guarantee of a pool in a message. */
-export const inPool = (pool: string | undefined): string =>
-  pool === undefined ? '' : ` in pool ${pool}`;
 
 const requestedPool = ({ agent, pool }: QuotaRequest): string | undefined =>
   agent === undefined ? pool : poolOf(agent).name;
@@ -389,12 +391,18 @@ function limitVeto(
   const excesses = exceededLimits(all, request);
   const [excess] = excesses;
   if (excess === undefined) return undefined;
-  const sentences = Array.from(
-    Map.groupBy(excesses, (each) => each.role),
-    ([path, ofRole]) =>
-      `role ${path} is at its limit${inPool(use.pool)}: ${ofRole.map(excessText).join('; ')}; raise the Quota or stop other work of the role${use.pool === undefined ? '' : ' in that pool'}`,
-  );
-  const summary = sentences.join('; ') + rollbackRemark(rollbacks, excesses);
+  const causes = (): readonly WaitCause[] => [
+    ...Array.from(
+      Map.groupBy(excesses, ({ role }) => role),
+      ([role, ofRole]): WaitCause => ({
+        code: 'RoleLimit',
+        role,
+        pool: use.pool,
+        excesses: ofRole,
+      }),
+    ),
+    ...rollbackCauses(rollbacks, excesses),
+  ];
   const isEasedBy = (task: ChargedTask): boolean =>
     isWithin(task.role, excess.role) && usesUnreserved(task, excess.resource);
   return withRefusedQuota(use, excesses, {
@@ -403,21 +411,17 @@ function limitVeto(
     resource: excess.resource,
     limitOf: excess.role,
     excesses,
-    summary,
+    causes,
     isEasedBy,
   });
 }
 
-function excessText({ resource, limit, consumed, requested }: QuotaExcess): string {
-  const text = (amount: number): string => formatQuantity(resource, amount);
-  return `${resource} limit ${text(limit)}, consumed ${text(consumed)}, one instance needs ${text(requested)}`;
-}
-
 /**
- * Describes every limit that a request exceeds. The user needs the full list, because raising only
+ * Returns every limit that a request exceeds. The user needs the full list, because raising only
  * one limit would not let the task start.
  */
-export function describeLimits(use: QuotaUse, request: QuotaRequest): string {
-  const summaries = QUOTA_CHECKS.flatMap((check) => check(use, request)?.summary ?? []);
-  return [...new Set(summaries)].join('; ');
+export function exceededLimitCauses(use: QuotaUse, request: QuotaRequest): readonly WaitCause[] {
+  const causes = LIMIT_CHECKS.map((check) => check(use, request)?.causes?.() ?? []);
+  // Two checks may find the same limits, or the same unreadable Quota.
+  return [...new Map(causes.map((ofCheck) => [stableJson(ofCheck), ofCheck])).values()].flat();
 }

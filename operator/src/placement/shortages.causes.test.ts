@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
+import { vetoText } from '../../../common/model/causes/veto.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import { cpus } from '../../../test/support/handBooks.ts';
 import { cpuAgent } from '../../../test/support/placement/smallCluster.ts';
 import { waitingGroup } from '../../../test/support/preemptionState.ts';
 import { type Occupancy, type Occupant, shortageOn } from './shortages.ts';
-import { vetoText } from './vetoes.ts';
 
 const pod = (name: string, count: number, more: Partial<Occupant> = {}): Occupant => ({
   namespace: 'apps',

@@ -1,3 +1,5 @@
+import type { Veto } from '../../../common/model/causes/veto.ts';
+import type { WaitCause, WaitCauseOf } from '../../../common/model/causes/waitCause.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import {
@@ -10,10 +12,8 @@ import {
   shortfall,
   subtract,
 } from '../../../common/model/resources.ts';
-import { formatQuantity } from '../../../common/schema/quantity.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
 import type { AgentHost } from './fitChecks.ts';
-import type { Veto } from './vetoes.ts';
 
 /** A Pod that takes resources of an agent. */
 export interface Occupant {
@@ -51,10 +51,10 @@ export interface Shortage {
   /** Unset if running tasks use the resources. */
   readonly veto?: Veto;
   /**
-   * Describes the Pods that occupy the room. This function is expensive, so a report calls it for
+   * Returns the Pods that occupy the room. This function is expensive, so a report calls it for
    * only a few agents.
    */
-  readonly details?: () => string | undefined;
+  readonly details?: () => readonly WaitCause[];
 }
 
 /**
@@ -86,61 +86,64 @@ export function shortageOn(
     if (!isShort(room)) return { veto: { code: 'HeldForOtherJob' } };
   }
   const stuck = occupancy.stuckOn(agent);
-  const describe = (pods: readonly Occupant[], kind: string): string | undefined =>
-    describePods(pods, { agent: agent.id, kind, group, lacks: shortfall(needed, room) });
+  const inTheWay = (pods: readonly Occupant[], kind: Blocking['kind']): readonly WaitCause[] =>
+    podsInTheWay(pods, { agent: agent.id, kind, group, lacks: shortfall(needed, room) });
   const fitsWithout = (pods: readonly Occupant[]): boolean =>
     !isShort(add(room, resourcesOf(pods)));
   if (fitsWithout(stuck))
-    return { veto: { code: 'StuckTerminating' }, details: () => describe(stuck, 'stuck') };
-  const describeCounted = (): string | undefined => {
+    return { veto: { code: 'StuckTerminating' }, details: () => inTheWay(stuck, 'stuck') };
+  const countedInTheWay = (): readonly WaitCause[] => {
     const pods = occupancy.countedOn(agent);
-    const text = fitsWithout(pods) ? describe(pods, 'counted') : undefined;
-    const rule = fitsWithout(pods.filter(({ kubePriority }) => kubePriority < 0))
-      ? 'kube-scheduler may preempt those of negative priority, but not for a gang, a Mezzo job or a framework'
-      : 'Mezzo evicts no Pod that is only counted';
-    return text && `${text}; ${rule}`;
+    const causes = fitsWithout(pods) ? inTheWay(pods, 'counted') : [];
+    if (causes.length === 0) return [];
+    const haveNegativePriority = fitsWithout(pods.filter(({ kubePriority }) => kubePriority < 0));
+    return [...causes, { code: 'CountedPodsStay', haveNegativePriority }];
   };
   // Blame unmanaged Pods only if they alone leave too little room. A small `agent.total` does not
   // prove that, because lost tasks reduce it too.
   if (!isShort(agent.total) || !isShort(subtract(capacity, occupancy.foreignRequestsOn(agent))))
-    return { details: describeCounted };
+    return { details: countedInTheWay };
   room = agent.total;
   return {
     veto: { code: 'ForeignPods' },
-    details: () => describe(occupancy.foreignOn(agent), 'unmanaged'),
+    details: () => inTheWay(occupancy.foreignOn(agent), 'unmanaged'),
   };
 }
 
-interface PodsInTheWay {
+interface Blocking {
   readonly agent: string;
-  /** The word that describes the Pods in the message, such as `stuck`. */
-  readonly kind: string;
+  readonly kind: WaitCauseOf<'PodsInTheWay'>['kind'];
   readonly group: TaskGroup;
   readonly lacks: Resources;
 }
 
 /**
- * Describes the Pods that request the first resource in `lacks`. The message names the largest Pod
+ * Sums up the Pods that request the first resource in `lacks`. The cause names the largest Pod
  * only if that Pod is in the job's namespace, because users who can read the job may have no access
  * to other namespaces.
  */
-function describePods(
+function podsInTheWay(
   all: readonly Occupant[],
-  { agent, kind, group, lacks }: PodsInTheWay,
-): string | undefined {
+  { agent, kind, group, lacks }: Blocking,
+): readonly WaitCause[] {
   const [resource = ''] = Object.keys(lacks);
   const sizeOf = (pod: Occupant): number => amountOf(pod.resources, resource);
-  const text = (amount: number): string => `${formatQuantity(resource, amount)} ${resource}`;
   const pods = all
     .filter((pod) => sizeOf(pod) > 0)
     .toSorted((left, right) => sizeOf(right) - sizeOf(left) || (left.name < right.name ? -1 : 1));
   const [largest] = pods;
-  if (largest === undefined) return undefined;
+  if (largest === undefined) return [];
   const isVisible = largest.namespace === parseJobKey(group.jobKey).namespace;
-  const where = isVisible ? `${largest.namespace}/${largest.name}` : 'in another namespace';
-  const which = kind === 'counted' ? `${where}, role ${largest.role}` : where;
-  const size = text(sizeOf(largest));
-  if (pods.length === 1) return `on ${agent}, 1 ${kind} Pod (${which}) requests ${size}`;
-  const sum = text(pods.reduce((total, pod) => total + sizeOf(pod), 0));
-  return `on ${agent}, ${pods.length} ${kind} Pods request ${sum}, and the largest (${which}) requests ${size}`;
+  const name = isVisible ? `${largest.namespace}/${largest.name}` : undefined;
+  return [
+    {
+      code: 'PodsInTheWay',
+      kind,
+      nodes: [agent],
+      count: pods.length,
+      resource,
+      requested: pods.reduce((total, pod) => total + sizeOf(pod), 0),
+      largest: { name, role: largest.role, requested: sizeOf(largest) },
+    },
+  ];
 }

@@ -5,10 +5,10 @@ import { add, min, NO_RESOURCES, subtract } from '../../../common/model/resource
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
 import { mainDeviceOf } from './commonSizes.ts';
-import type { KnownPools } from './describeMissingPools.ts';
 import { type DeviceFit, deviceFit } from './deviceFit.ts';
 import { type AgentHost, type FitContext, type Host, POD_LIMIT } from './fitChecks.ts';
 import { groupPlacement } from './groupPlacement.ts';
+import type { KnownPools } from './missingPools.ts';
 import { PlacementRules } from './podRules/placementRules.ts';
 import type { SeenCluster, SeenPod } from './podRules/seen.ts';
 import { type ChargedTask, type QuotaUse, quotaVeto, withTask } from './quotaChecks.ts';

@@ -1,13 +1,7 @@
 import { expect, test } from '@jest/globals';
+import { closedVeto, vetoText } from '../../../common/model/causes/veto.ts';
 import { largerThanAll, moreThanEverLent } from './tooLarge.ts';
-import {
-  closedVeto,
-  countedSentence,
-  SENTENCES,
-  type Sentence,
-  sentenceOf,
-  vetoText,
-} from './vetoes.ts';
+import { countedSentence, SENTENCES, type Sentence, sentenceOf } from './vetoes.ts';
 
 /** The verbs that have no plural of their own are missing. */
 const PLURALS: Readonly<Record<string, string>> = {

@@ -1,3 +1,4 @@
+import { describeWait } from '../../../common/explain/waits/describeWait.ts';
 import { parseKey } from '../../../common/model/keys.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
@@ -32,7 +33,7 @@ export function createTaskSizeController({ world, kube, clock }: Options): Contr
     const why =
       spec.taskSize && largerThanAll(nodes.list().map(nodeCapacity), parseResources(spec.taskSize));
     if (why === undefined) return status?.conditions?.filter(({ type }) => type !== TASK_SIZE_FITS);
-    const message = `spec.taskSize: ${why}`;
+    const message = `spec.taskSize: ${describeWait([why])}`;
     return withCondition(
       status?.conditions,
       { type: TASK_SIZE_FITS, status: 'False', reason: 'TaskSizeTooLarge', message },

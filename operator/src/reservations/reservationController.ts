@@ -1,3 +1,4 @@
+import { describeWait } from '../../../common/explain/waits/describeWait.ts';
 import { agentId } from '../../../common/model/ids.ts';
 import { entryOf, lazy, memoize } from '../../../common/model/memo.ts';
 import type { Resources } from '../../../common/model/resources.ts';
@@ -13,7 +14,7 @@ import {
 import { specsByPath } from '../allocator/quotaCheck.ts';
 import { nodeBacking } from '../capacity/agents.ts';
 import { formatWithZeros } from '../capacity/amountsInStatus.ts';
-import type { ReservedShare } from '../capacity/describeReserved.ts';
+import { isAboveLimit, type ReservedShare } from '../capacity/reservedShare.ts';
 import { gatherRoleTable, unknownRole } from '../capacity/roleTable.ts';
 import { type Channel, type Controller, ownKey, watch } from '../runtime/controller.ts';
 import { type ConditionValue } from '../runtime/rules/conditions.ts';
@@ -144,7 +145,7 @@ function gatherFigures(options: ReservationOptions): Figures {
       .flatMap((scope) =>
         reservedShares({ ...options, reservations }, role, scope.limits, scope.name),
       )
-      .filter(({ isAboveLimit }) => isAboveLimit);
+      .filter(isAboveLimit);
   };
   return {
     used: usedByReservation(reserved, tasks),
@@ -179,7 +180,9 @@ async function writeBinding(
         : []),
       ...pathAndAncestors(spec.role)
         .flatMap(exceededIn)
-        .flatMap((share) => (share.reservations.includes(metadata.name) ? share.message : [])),
+        .flatMap((share) =>
+          share.reservations.includes(metadata.name) ? describeWait([share]) : [],
+        ),
     ].join('; '),
   };
   return await writeStatus<ReservationObject>(kube, RESERVATIONS, reservation, {

@@ -3,7 +3,7 @@ import { amountOf, min, type Resources } from '../../../common/model/resources.t
 import { rowsWithin } from '../../../common/model/rowsWithin.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { isNodeReady, nodeBacking } from '../capacity/agents.ts';
-import { describeReserved, type ReservedShare } from '../capacity/describeReserved.ts';
+import { type ReservedShare, reservedShareOf } from '../capacity/reservedShare.ts';
 import type { World } from '../runtime/world.ts';
 import { reservedByAgent } from './reservedByAgent.ts';
 
@@ -41,6 +41,6 @@ export function reservedShares(
   });
   return resources.flatMap(
     (resource) =>
-      describeReserved(counted, { role, pool, resource, limit: amountOf(limits, resource) }) ?? [],
+      reservedShareOf(counted, { role, pool, resource, limit: amountOf(limits, resource) }) ?? [],
   );
 }

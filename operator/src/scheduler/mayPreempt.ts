@@ -1,6 +1,6 @@
+import type { WaitCause } from '../../../common/model/causes/waitCause.ts';
 import { isPodSetKey } from '../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
-import { isoTime } from '../../../common/model/timestamps.ts';
 import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
 
 /**
@@ -19,19 +19,15 @@ export function preemptsFromMs(role: RoleObject | undefined, sinceMs: number): n
 export const waitsInUpdate = ({ jobKey }: TaskGroup): boolean => !isPodSetKey(jobKey);
 
 /**
- * Returns a message that names the Role setting which forbids an instance to preempt now. Returns
- * undefined if the instance may preempt.
+ * Returns the Role setting which forbids an instance to preempt now, or undefined if it may.
  */
 export function whyNotPreempting(
   role: RoleObject | undefined,
   { sinceMs, nowMs }: { readonly sinceMs: number; readonly nowMs: number },
-): string | undefined {
+): WaitCause | undefined {
   if (role === undefined) return undefined;
   const fromMs = preemptsFromMs(role, sinceMs);
-  const others = 'other tasks might free capacity, but role';
-  if (fromMs === undefined)
-    return `${others} ${role.spec.path} may not preempt (spec.preemption.enabled of its Role)`;
-  return fromMs <= nowMs
-    ? undefined
-    : `${others} ${role.spec.path} may not preempt until ${isoTime(fromMs)} (spec.preemption.delaySeconds of its Role)`;
+  const cause = { code: 'RoleMayNotPreempt', role: role.spec.path } as const;
+  if (fromMs === undefined) return cause;
+  return fromMs <= nowMs ? undefined : { ...cause, untilMs: fromMs };
 }

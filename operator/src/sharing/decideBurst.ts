@@ -7,6 +7,7 @@
  * for that, because it was ahead. A role c that has had nothing owes b nothing, and need not wait.
  */
 
+import { nameRoles } from '../../../common/explain/phrases.ts';
 import { entryOf, memoize } from '../../../common/model/memo.ts';
 import {
   amountOf,
@@ -21,7 +22,6 @@ import type { Burst } from '../../../common/schema/crd/accumulation.ts';
 import { effectiveWeightMilli } from '../allocator/effectiveWeight.ts';
 import { sharingAt } from '../allocator/sharingAt.ts';
 import { type Branch, ownPath } from './decideEntitlements.ts';
-import { nameRoles } from './describeShare.ts';
 import type { ShareBook } from './shareBook.ts';
 import { countCovered } from './taskClasses.ts';
 

@@ -7,9 +7,9 @@ import { entitlementsOf, reclaiming, tasksOf } from '../../../test/support/share
 import { reclaimRootOf } from '../allocator/sharingAt.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import type { Cover } from './decideEntitlements.ts';
-import { describeShare } from './describeShare.ts';
 import type { PreemptionRule } from './rank.ts';
 import { ShareBook } from './shareBook.ts';
+import { belowShare } from './shareCauses.ts';
 import { ruleOnceStarted, Taker } from './taker.ts';
 import { byPrecedence, type CountedClass, mergeClasses } from './taskClasses.ts';
 
@@ -197,7 +197,7 @@ describe('a waiting job is told', () => {
     ],
   ])('%s', (_name, situation, sentence) => {
     const { book, first } = situationOf(situation);
-    expect(describeShare(book, first, () => true)).toMatch(sentence);
+    expect(belowShare(book, first, () => true)).toMatch(sentence);
   });
 });
 

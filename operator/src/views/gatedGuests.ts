@@ -1,3 +1,4 @@
+import type { StoredWaitCauses } from '../../../common/model/causes/storedWaitCause.ts';
 import type { Guest } from '../../../common/model/guest.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
@@ -14,6 +15,8 @@ export interface GatedGuest {
   readonly sinceMs: number | undefined;
   /** Undefined until the scheduler has explained it. */
   readonly why: string | undefined;
+  /** Set if `why` is the summary of its PodSet. */
+  readonly causes: StoredWaitCauses;
   /** The reason code, if the Pod stays gated until a person corrects something. */
   readonly fault: string | undefined;
   /** False if free resources would not help: it has a fault, or another scheduling gate. */
@@ -53,16 +56,18 @@ function gatedGuestOf(pod: Pod, status: PodSetObject['status']): GatedGuest | un
   const fault = guest.fault ?? faultIn(status);
   const gate = foreignGateOf(pod);
   const otherGate = gate && `the scheduling gate ${gate} must be removed first`;
+  const needsRoom = fault === undefined && gate === undefined;
   return {
     pod,
     guest,
     sinceMs: timeOf(creationTimestamp),
     why: fault?.message ?? otherGate ?? status?.pending?.summary,
+    causes: needsRoom ? status?.pending?.causes : undefined,
     fault: fault?.reason,
-    needsRoom: fault === undefined && gate === undefined,
+    needsRoom,
   };
 }
 
-/** Returns one reason for several gated guests. A fault comes first. */
-export const whyGated = (gated: readonly GatedGuest[]): string | undefined =>
-  (gated.find(({ fault }) => fault) ?? gated.find(({ why }) => why))?.why;
+/** Returns the guest whose reason stands for several gated guests. A fault comes first. */
+export const firstWithReason = (gated: readonly GatedGuest[]): GatedGuest | undefined =>
+  gated.find(({ fault }) => fault) ?? gated.find(({ why }) => why);

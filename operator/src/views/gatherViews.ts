@@ -27,7 +27,7 @@ import type { World } from '../runtime/world.ts';
 import type { ShareBooks } from '../sharing/shareBooks.ts';
 import { frameworksById, shownFrameworkOf } from '../tasks/shownFramework.ts';
 import { ownerKeyOfPod, shownJobOf } from '../tasks/shownJob.ts';
-import { gatedGuests, whyGated } from './gatedGuests.ts';
+import { firstWithReason, gatedGuests } from './gatedGuests.ts';
 import { nodeFigures } from './nodeFigures.ts';
 import { poolShares } from './poolViews.ts';
 import type { AgentView, JobView, TaskRow } from './types.ts';
@@ -144,7 +144,7 @@ export function* jobViewSteps({
       role,
       ...sums.jobsIn(role).of(key),
       ...sizingOf(sizing?.guests.of(key, role)),
-      ...(gated && { gated: { pods: gated.length, why: whyGated(gated) } }),
+      ...(gated && { gated: { pods: gated.length, why: firstWithReason(gated)?.why } }),
     };
   });
   return [...jobs, ...guests];

@@ -1,3 +1,4 @@
+import { describeWait } from '../../../common/explain/waits/describeWait.ts';
 import type { AgentId } from '../../../common/model/ids.ts';
 import { workloadOf } from '../../../common/schema/guestOwner.ts';
 import type { Decision } from '../placement/preemption/decidePreemption.ts';
@@ -108,7 +109,8 @@ function whyNoPlan({ hidesOtherNamespaces }: Setting, outcome: Outcome): string 
   const noPlan = outcome.decisions.find((decision) => decision.noPlan)?.noPlan;
   if (noPlan === undefined) return '';
   const { length } = plansOf(outcome);
-  const why = hidesOtherNamespaces && noPlan.kind === 'blocked' ? BLOCKED : noPlan.why;
+  const why =
+    hidesOtherNamespaces && noPlan.kind === 'blocked' ? BLOCKED : describeWait(noPlan.causes);
   return `; ${length === 0 ? '' : `beyond ${length} instance(s), `}${why}`;
 }
 

@@ -1,3 +1,4 @@
+import { describeWait } from '../../../common/explain/waits/describeWait.ts';
 import { isAuxiliary } from '../../../common/model/gang.ts';
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
@@ -150,6 +151,6 @@ function startIn(simulation: Simulation, pending: readonly PendingTask[]): Start
   const agents = decideStarts(simulation, pending);
   const next = pending[agents.length];
   if (next === undefined) return { agents, next, whyNot: {} };
-  const { summary, heldBack } = decidePendingReport(simulation, next.group);
-  return { agents, next, whyNot: { why: summary, heldBack } };
+  const { causes, heldBack } = decidePendingReport(simulation, next.group);
+  return { agents, next, whyNot: { why: describeWait(causes), heldBack } };
 }

@@ -1,3 +1,4 @@
+import { describeWait } from '../../../common/explain/waits/describeWait.ts';
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import type { World } from '../runtime/world.ts';
@@ -35,7 +36,8 @@ export async function withMoves(
     started.length < together
       ? propose(group, [], together)
       : propose(single, started, answer.asked - started.length);
-  if (plans.length === 0) return why ? { ...answer, why: `${answer.why}; ${why}` } : answer;
+  if (plans.length === 0)
+    return why ? { ...answer, why: `${answer.why}; ${describeWait([why])}` } : answer;
   const tasks = plans
     .flatMap(({ moves }) => moves)
     .map(({ task, group: { jobKey }, to }) => ({

@@ -1,3 +1,5 @@
+import { shortList } from '../../../common/explain/phrases.ts';
+import { describeWait } from '../../../common/explain/waits/describeWait.ts';
 import { NAMESPACE_ROLE } from '../../../common/model/guest.ts';
 import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import type { JobFault, TaskGroup } from '../../../common/model/job.ts';
@@ -8,9 +10,9 @@ import { strictNumbersField } from '../../../common/schema/instanceClaims.ts';
 import type { JobObject } from '../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
 import { decideAccess, type Tenancy } from '../../../common/schema/roleAccess.ts';
-import { namespaceFault, shortList, tierFault } from '../capacity/rolePermissions.ts';
+import { namespaceFault, tierFault } from '../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../capacity/roleTable.ts';
-import { describeUnreadableQuota, hasSubstituteLimits } from '../runtime/rules/substituteLimits.ts';
+import { hasSubstituteLimits } from '../runtime/rules/substituteLimits.ts';
 import { runnerResources } from '../tasks/runnerPod.ts';
 import { decideGangFault, type GangPolicy } from './decideGangFault.ts';
 import { limitBelow } from './rules/limitExcess.ts';
@@ -123,7 +125,10 @@ export function perAgentConflict({ spec }: Pick<JobObject, 'spec'>): JobFault | 
 export function unreadableQuota(path: string, { quotaOf }: RoleTable): JobFault | undefined {
   const quota = quotaOf.get(rolePath(path));
   if (quota === undefined || !hasSubstituteLimits(quota)) return undefined;
-  return { reason: 'QuotaExceeded', message: describeUnreadableQuota(quota.metadata.name, path) };
+  const message = describeWait([
+    { code: 'QuotaUnreadable', quota: quota.metadata.name, role: path },
+  ]);
+  return { reason: 'QuotaExceeded', message };
 }
 
 function instanceExceedsLimit(

@@ -1,8 +1,8 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { fits } from '../../../common/model/resources.ts';
 import type { ControllerSet } from '../../../operator/src/manager/controllerSet.ts';
-import { limitOnAllAgents } from '../../../operator/src/placement/describeLimit.ts';
 import { failedCheck } from '../../../operator/src/placement/fitChecks.ts';
+import { limitOnAllAgents } from '../../../operator/src/placement/limitCauses.ts';
 import { quotaVeto, requestOn } from '../../../operator/src/placement/quotaChecks.ts';
 import { fitsWhenEmpty } from '../../../operator/src/placement/roomWhenEmpty.ts';
 import type { Obstacle } from '../../../operator/src/scheduler/obstacles/obstacleTable.ts';

@@ -1,8 +1,9 @@
+import { VETO_SENTENCES } from '../../../common/explain/vetoes.ts';
 import { AGENT_FAULTS } from '../../../common/model/agentMessages.ts';
+import type { VetoCode } from '../../../common/model/causes/veto.ts';
 import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { CHECK_MESSAGES } from '../../../operator/src/offers/decideOfferReasons.ts';
 import type { RescindReason } from '../../../operator/src/offers/decideRescinds.ts';
-import { SENTENCES, type VetoCode } from '../../../operator/src/placement/vetoes.ts';
 import type { PreemptionRule } from '../../../operator/src/sharing/rank.ts';
 
 type Meanings = { readonly [reason: string]: string };
@@ -25,7 +26,7 @@ type WrittenRescind = Exclude<RescindReason, 'RevocableChanged'> | 'OffersHoarde
 
 /** A closed agent is reported with its own reason, which has its entry under Agent. */
 const AGENT_VETOES = Object.fromEntries(
-  Object.entries(SENTENCES)
+  Object.entries(VETO_SENTENCES)
     .filter(([code]) => code !== 'AgentUnschedulable' && !Object.hasOwn(AGENT_FAULTS, code))
     .map(([code, [singular]]) => [code, `The node ${singular.replace('%', 'X')}`]),
 );

@@ -1,9 +1,8 @@
-import { suggestedPoolIn } from '../../../../common/model/pools.ts';
+import { findCause } from '../../../../common/model/causes/storedWaitCause.ts';
 import { problemsIn, WAITING_PROBLEMS } from '../../../../common/model/problems/problemOf.ts';
 import type { ProblemName } from '../../../../common/model/problems/problemTable.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { WAIT_MS } from '../../../../common/model/servicePatience.ts';
-import { EVEN_WHEN_EMPTY, HELD_FOR_OTHERS } from '../../../../common/model/sharing.ts';
 import { spanText } from '../../table.ts';
 import { type Case, type Check, check } from '../check.ts';
 import type { Facts, Work } from '../facts.ts';
@@ -33,21 +32,20 @@ const refusalOf = ({ kind, conditions }: Work) =>
 const waitsFor =
   (problem: keyof typeof WAITING_PROBLEMS) =>
   ({ pending }: Work): boolean =>
-    WAITING_PROBLEMS[problem](pending?.summary ?? '');
+    pending?.causes?.some(WAITING_PROBLEMS[problem]) === true;
 const lacksReclaim = waitsFor('ReclaimOff');
 const meetsEssential = waitsFor('EssentialPodsKeepRoom');
 /** An autoscaler may add a larger node for other work, but it is never asked to for revocable work. */
 const neverFits = (entry: Work): boolean =>
   waitsFor('NeverFits')(entry) ||
-  (entry.tier === 'revocable' && entry.pending?.summary.includes(EVEN_WHEN_EMPTY) === true);
+  (entry.tier === 'revocable' &&
+    findCause(entry.pending?.causes, 'LargerThanNodes', 'LargerThanOwnNode') !== undefined);
 
 /** Returns a case for each workload that passes the test, with the reason why it waits. */
 const waiting = (work: Facts['work'], test: (entry: Work) => boolean): readonly Case[] =>
   work.filter(test).map(({ title, pending }) => ({ where: title, detail: pending?.summary }));
 
-const HELD_LIMIT = new RegExp(`role (\\S+) has \\S+ \\S+ ${HELD_FOR_OTHERS}`);
-
-const labelForPool = ({ pending }: Work) => suggestedPoolIn(pending?.summary ?? '');
+const labelForPool = ({ pending }: Work) => findCause(pending?.causes, 'PoolWouldHelp')?.detail;
 
 export const SHARING_CHECKS: readonly Check[] = [
   check({
@@ -171,7 +169,9 @@ export const SHARING_CHECKS: readonly Check[] = [
     remedy: 'Correct or delete their owner, add a node that suits them, or raise the limit.',
     needs: ['statuses', 'work', 'pods'],
     find({ work, pods, nowMs }) {
-      const limited = new Set(work.map(({ pending }) => pending?.summary.match(HELD_LIMIT)?.[1]));
+      const limited = new Set(
+        work.map(({ pending }) => findCause(pending?.causes, 'HeldForOthers')?.role),
+      );
       const unplaced = new Set(pods.flatMap(({ title, isUnplaced }) => (isUnplaced ? title : [])));
       return work
         .filter(({ title }) => unplaced.has(title))

@@ -1,4 +1,3 @@
-import { inFrameworkWords } from '../../../../common/model/frameworkWords.ts';
 import type { RequestedTasks } from '../../../../common/schema/http/frameworkWaits.ts';
 import type { OfferReasons } from '../../../wire.ts';
 import { timeOf } from '../../../words/times.ts';
@@ -17,10 +16,7 @@ const RoleLink = ({ role }: { readonly role: string }) => (
 );
 
 const Waiting = ({ role, line }: { readonly role: string; readonly line: RequestedTasks }) => (
-  <WhyBlock
-    pending={{ ...line, instances: line.tasks, reword: inFrameworkWords }}
-    needs={line.resources}
-  >
+  <WhyBlock pending={{ ...line, instances: line.tasks }} needs={line.resources}>
     <p class="note">
       One task needs {line.needs}. Requested in <RoleLink role={role} /> since{' '}
       <Clock at={timeOf(line.since) ?? 0} />.

@@ -1,10 +1,14 @@
-import { HELD_FOR_OTHERS, KEPT_FOR_ROLLBACK } from '../../../../common/model/sharing.ts';
-import { statedConsumption } from '../../../reachedLimit.ts';
+import {
+  findCause,
+  reachedLimit,
+  type StoredWaitCauses,
+} from '../../../../common/model/causes/storedWaitCause.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import { amountText } from '../../../words/amounts.ts';
 
 interface Figures {
-  /** Why the job waits, as the operator wrote it. */
-  readonly summary: string;
+  /** Why the job waits. */
+  readonly causes: StoredWaitCauses;
   readonly resource: string;
   /** The sum of the jobs that the user may see. */
   readonly inJobs: number;
@@ -21,9 +25,11 @@ export interface LimitSum {
 }
 
 /** Accounts for the difference between the jobs of a role and the consumption that a summary states. */
-export function decideLimitSum({ summary, resource, inJobs, consumed }: Figures): LimitSum {
-  const stated = statedConsumption(summary, resource) ?? consumed;
-  const hasPromises = summary.includes(HELD_FOR_OTHERS) || summary.includes(KEPT_FOR_ROLLBACK);
+export function decideLimitSum({ causes, resource, inJobs, consumed }: Figures): LimitSum {
+  const quantity = reachedLimit(causes)?.consumed;
+  const stated =
+    quantity === undefined ? consumed : (parseResources({ [resource]: quantity })[resource] ?? 0);
+  const hasPromises = findCause(causes, 'HeldForOthers', 'KeptForRollback') !== undefined;
   const all = hasPromises ? Math.max(stated, consumed) : consumed;
   const rows = [
     {

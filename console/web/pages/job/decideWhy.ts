@@ -1,4 +1,10 @@
-import { reachedLimit } from '../../../reachedLimit.ts';
+import { CLAUSE_SEPARATOR, countNodes, limitHeadline } from '../../../../common/explain/phrases.ts';
+import {
+  hasCode,
+  type ReachedLimit,
+  reachedLimit,
+  type StoredWaitCauses,
+} from '../../../../common/model/causes/storedWaitCause.ts';
 import { capital } from '../../../words/capital.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
 import { checkText } from '../../../words/reasons.ts';
@@ -10,8 +16,7 @@ export interface Pending {
   readonly since?: string | undefined;
   readonly position?: number | undefined;
   readonly summary: string;
-  /** Changes the text of each row, for tasks that belong to no job. */
-  readonly reword?: (text: string) => string;
+  readonly causes?: StoredWaitCauses;
   readonly heldBack?:
     | readonly {
         readonly check: string;
@@ -46,9 +51,6 @@ export interface Why {
   readonly rows: readonly WhyRow[];
 }
 
-/** Matches sentences about agents. The table already shows that information. */
-const AGENT_SENTENCE = /^\d+ nodes? /;
-
 /**
  * Adds thousands separators to standalone integers, but not to digits in times, names or fractions.
  */
@@ -64,31 +66,20 @@ export function decideWhy(
   agents: number,
   needs: Needs = {},
 ): Why {
-  const { instances, summary, heldBack = [], noun = 'instance', reword = String } = pending;
+  const { instances, causes, heldBack = [], noun = 'instance' } = pending;
   const waits = countText(instances, `${noun} waits`, `${noun}s wait`);
-  const limit = reachedLimit(summary);
-  const cut = limit === undefined ? summary.indexOf('; ') : summary.indexOf(': ');
-  const first = cut < 0 ? summary : summary.slice(0, cut);
-  const rest = cut < 0 ? '' : summary.slice(cut + 2);
-  const sentences =
-    limit === undefined
-      ? rest.split('; ').filter((sentence) => !AGENT_SENTENCE.test(sentence))
-      : [rest];
+  const limit = reachedLimit(causes);
+  const { heading, text } = limit ? splitAtLimit(pending, limit) : splitAtFirstClause(pending);
   const held = heldBack.reduce((sum, entry) => sum + entry.agents, 0);
   return {
-    title: `${waits}: ${grouped(first)}`,
-    // A sentence about a limit starts with a resource name, so it is not capitalized.
-    text: grouped(
-      sentences
-        .filter((sentence) => sentence !== '')
-        .map((sentence) => (limit === undefined ? capital(sentence) : sentence))
-        .join('. '),
-    ),
+    title: `${waits}: ${grouped(heading)}`,
+    text: grouped(text),
     // The rows of jobs do not say what they hold in one pool.
-    ...(limit && limit.pool === undefined && { limit }),
+    ...(limit &&
+      limit.pool === undefined && { limit: { role: limit.role, resource: limit.resource } }),
     rows: [
       ...heldBack.map(({ check, cause, agents: count, nearestAgent, shortfall }) => ({
-        text: reword(checkText(cause ?? check)),
+        text: checkText(cause ?? check, noun === 'task' ? 'framework' : 'job'),
         agents: count,
         nearest: nearestAgent,
         lacks: Object.entries(shortfall ?? {})
@@ -102,6 +93,24 @@ export function decideWhy(
         : []),
     ],
   };
+}
+
+/** The text begins with the name of a resource, so it gets no capital. */
+function splitAtLimit({ summary }: Pending, limit: ReachedLimit) {
+  const headline = limitHeadline(limit);
+  // The summary may first say which of the instances it is about.
+  const [lead = '', ...rest] = summary.split(`${headline}: `);
+  return { heading: lead + headline, text: rest.join(`${headline}: `) };
+}
+
+/** Leaves out the clauses that count the nodes for each obstacle, because the table shows them. */
+function splitAtFirstClause({ summary, causes = [] }: Pending) {
+  const counts = causes
+    .filter((cause) => hasCode(cause, 'NodesRefuse', 'NodesTooSmall', 'NodesWithOtherObstacles'))
+    .map(({ count = 0 }) => `${countNodes(count)} `);
+  const [heading = '', ...clauses] = summary.split(CLAUSE_SEPARATOR);
+  const others = clauses.filter((clause) => !counts.some((count) => clause.startsWith(count)));
+  return { heading, text: others.map(capital).join('. ') };
 }
 
 /** A quantity in readable form: `0.5`, not `500m`; `1.2 GiB`, not `1229Mi`. */

@@ -63,11 +63,11 @@ const AgentRows = ({ rows, agents }: { readonly rows: Why['rows']; readonly agen
 function RoleLimitUsage({
   limit,
   self,
-  summary,
+  causes,
 }: {
   readonly limit: NonNullable<Why['limit']>;
   readonly self: string;
-  readonly summary: string;
+  readonly causes: Pending['causes'];
 }) {
   const role = useRows('roles')?.get(limit.role);
   const jobs = useRows('jobs');
@@ -76,7 +76,7 @@ function RoleLimitUsage({
   if (role === undefined || jobs === undefined || limitAmount === undefined) return null;
   const { shown, others } = largestJobs(jobs.values(), limit.role, resource);
   const inJobs = shown.reduce((all, job) => all + (job.allocated[resource] ?? 0), others.amount);
-  const sum = decideLimitSum({ summary, resource, inJobs, consumed: role.consumed[resource] ?? 0 });
+  const sum = decideLimitSum({ causes, resource, inJobs, consumed: role.consumed[resource] ?? 0 });
   const row = (name: string, amount: number, job?: FeedRows['jobs']) => (
     <tr key={`${job?.job ?? name} ${job?.role}`}>
       <td>
@@ -155,7 +155,7 @@ export function WhyBlock(props: {
           <AgentRows rows={why.rows} agents={all} />
         )
       ) : (
-        <RoleLimitUsage limit={why.limit} self={job ?? ''} summary={pending.summary} />
+        <RoleLimitUsage limit={why.limit} self={job ?? ''} causes={pending.causes} />
       )}
     </Block>
   );

@@ -1,3 +1,4 @@
+import { shortList } from '../../../../common/explain/phrases.ts';
 import { GUEST_SETTING, type Guest, NAMESPACE_ROLE } from '../../../../common/model/guest.ts';
 import { type RolePath, rolePath } from '../../../../common/model/ids.ts';
 import type { Tier } from '../../../../common/model/job.ts';
@@ -8,7 +9,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { whyTooManyResources } from '../../../../common/schema/podRequests.ts';
 import { decideAccess, roleOfNamespace } from '../../../../common/schema/roleAccess.ts';
-import { namespaceFault, shortList, tierFault } from '../../capacity/rolePermissions.ts';
+import { namespaceFault, tierFault } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE } from '../../capacity/roleTable.ts';
 import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
 import {

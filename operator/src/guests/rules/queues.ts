@@ -1,3 +1,4 @@
+import { shortList } from '../../../../common/explain/phrases.ts';
 import { GUEST_SETTING, type OwnerReading } from '../../../../common/model/guest.ts';
 import { MAX_PRIORITY } from '../../../../common/model/job.ts';
 import {
@@ -11,7 +12,6 @@ import { refuse } from '../../../../common/model/result.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { settingOf } from '../../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { shortList } from '../../capacity/rolePermissions.ts';
 import { admittedAsOf, hasAdmissionGate } from '../../tasks/admittedAs.ts';
 import { decideRole, type RoleVerdict } from './guestChecks.ts';
 import type { PayerFacts } from './payer.ts';

@@ -1,7 +1,8 @@
+import { MAX_SUMMARY } from '../../../../common/explain/waits/describeWait.ts';
+import { storeCauses } from '../../../../common/explain/waits/storeCauses.ts';
 import { encodeIndexRanges, IndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { Reason } from '../../../../common/model/reason.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
-import { MAX_SUMMARY } from '../../placement/decidePendingReport.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
@@ -61,8 +62,11 @@ export function decideAgentRun(facts: Facts, isStopped: boolean): Plan {
     return withCondition(facts, plan, { ...plan.condition, message });
   }
   const decided = decideAgentStarts(facts, agents, plan.demand);
-  const cause = facts.fault ?? facts.rejection;
-  const starts: AgentStarts = cause ? { demand: decided.demand, why: cause.message } : decided;
+  const message = (facts.fault ?? facts.rejection)?.message;
+  const starts: AgentStarts =
+    message === undefined
+      ? decided
+      : { demand: decided.demand, causes: [{ code: 'Fault', message }], why: message };
   if (agents.placed.length > 0) return goingOn(facts, plan, { agents, starts });
   const endMs = givesUpAtMs(facts, plan.status);
   const canStart = starts.canStart === true || status.preemptions?.some(isOpen) === true;
@@ -130,7 +134,7 @@ interface Standing {
 }
 
 function goingOn(facts: Facts, plan: Plan, { agents, starts }: Standing): Plan {
-  const { demand, report, why } = starts;
+  const { demand, report, causes, why } = starts;
   const { pending: _pending, ...status } = plan.status;
   const waits = naming('waits on', agents.waiting).map((names) =>
     `${names}: ${why}`.slice(0, MAX_SUMMARY),
@@ -140,6 +144,7 @@ function goingOn(facts: Facts, plan: Plan, { agents, starts }: Standing): Plan {
     instances: agents.waiting.length,
     since: isoTime(facts.pendingSinceMs),
     summary,
+    causes: storeCauses(causes),
     ...(report && { heldBack: [...report.heldBack] }),
   };
   const message = describe(facts, status, [

@@ -1,3 +1,5 @@
+import { describeWait } from '../../../../common/explain/waits/describeWait.ts';
+import type { WaitCause } from '../../../../common/model/causes/waitCause.ts';
 import type { PendingReport } from '../../placement/decidePendingReport.ts';
 import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
 import type { AdhocJobFacts } from '../adhoc/decideAdhocJob.ts';
@@ -19,6 +21,8 @@ export interface AgentStarts {
   readonly demand: readonly DemandSlot[];
   /** Explains why the instance that is first in line has not started. */
   readonly report?: PendingReport | undefined;
+  readonly causes: readonly WaitCause[];
+  /** Words the causes. If several agents wait, it names the one that they are about. */
   readonly why: string;
   /** True if the agent of that instance has room, and has not repeatedly refused the task. */
   readonly canStart?: boolean;
@@ -45,7 +49,7 @@ export function decideAgentStarts(
   const begun = vacant.filter(({ task }) => coming.has(task.instance)).map(pin);
   const places = Math.min(parallelism - placed.length, starts, MAX_DEMAND);
   if (placed.length >= parallelism)
-    return { demand: begun, why: `spec.parallelism lets ${parallelism} run at once` };
+    return { demand: begun, ...waitsFor([{ code: 'Parallelism', count: parallelism }]) };
   const occupied = agentsWithLostTask(facts.tasks);
   const preempting = new Set(status.preemptions?.filter(isOpen).map(({ instance }) => instance));
   const open = vacant.filter(
@@ -69,23 +73,21 @@ export function decideAgentStarts(
   const demand = [...begun, ...due.map(pin)];
   const [best] = ordered;
   if (best === undefined)
-    return {
-      demand,
-      why: facts.pendingReport?.summary ?? 'an earlier task there was refused or is still ending',
-    };
+    return { demand, ...waitsFor(facts.pendingReport?.causes ?? [{ code: 'EarlierTaskOnNode' }]) };
   const report = run.explain(pin(best).task.group);
-  const why =
-    best.notBeforeMs === undefined
-      ? report.summary
-      : 'backing off after failed or short-lived runs';
+  const isDue = best.notBeforeMs === undefined;
+  const { causes, why } = waitsFor(isDue ? report.causes : [{ code: 'BackingOff' }]);
   const canStart = report.fits && best.flaps <= best.failures;
   return {
     demand,
     report,
     canStart,
+    causes,
     why: waiting.length === 1 ? why : `for ${nameOf(best)}, ${why}`,
   };
 }
+
+const waitsFor = (causes: readonly WaitCause[]) => ({ causes, why: describeWait(causes) });
 
 function pinned(slot: DemandSlot, hostname: string): DemandSlot {
   const { group } = slot.task;

@@ -1,4 +1,6 @@
+import { describeRefusal } from '../../../../common/explain/vetoes.ts';
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
+import { closedVeto } from '../../../../common/model/causes/veto.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 import { isWritten, type TaskGroup } from '../../../../common/model/job.ts';
 import { listedPools } from '../../../../common/model/pools.ts';
@@ -13,7 +15,6 @@ import { brokenConstraint } from '../../placement/constraints.ts';
 import { poolOfNode } from '../../placement/gather/possibleNodes.ts';
 import { groupPlacement } from '../../placement/groupPlacement.ts';
 import { nodeFaultFor } from '../../placement/podRules/placementRules.ts';
-import { closedVeto, sentenceAbout, sentenceOf } from '../../placement/vetoes.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import { type Watch, watch } from '../../runtime/controller.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
@@ -67,7 +68,7 @@ function describeClosure(
   );
   if (keys.some((key) => !key.startsWith(STATE_TAINT))) return undefined;
   const veto = { detail: keys.join(' and '), ...closedVeto(reason) };
-  return sentenceAbout(veto, sentenceOf(veto));
+  return describeRefusal({ veto });
 }
 
 const closedBy = ({ status }: MaintenanceWindowObject): readonly string[] =>

@@ -1,7 +1,7 @@
+import { shortList } from '../../../../common/explain/phrases.ts';
 import { encodeIndexRanges, IndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { MAX_NAMED_AGENTS } from '../../../../common/schema/crd/adhocJob.ts';
-import { shortList } from '../../capacity/rolePermissions.ts';
 import type { PendingReport } from '../../placement/decidePendingReport.ts';
 import type { AdhocJobFacts } from '../adhoc/decideAdhocJob.ts';
 import { failuresByInstance } from '../adhoc/decideFailures.ts';

@@ -1,3 +1,4 @@
+import { describeWait } from '../../../../common/explain/waits/describeWait.ts';
 import { countedVerb } from '../../../../common/model/countedVerb.ts';
 import type { Reason } from '../../../../common/model/reason.ts';
 import { isSameRevision } from '../../../../common/model/templateHash.ts';
@@ -5,7 +6,7 @@ import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { faultCondition, findProblemTask, unreadyReason } from '../shared/decideCommon.ts';
 import { describeUnready } from '../shared/describeTask.ts';
-import { isQueued, VACATING, type WaitingInstances, whyWaiting } from '../shared/whyWaiting.ts';
+import { isQueued, type WaitingInstances, whyWaiting } from '../shared/whyWaiting.ts';
 import { isPinned, isUnderWay, watchMsOf } from './currentUpdate.ts';
 import { extraForMoves } from './extraInstances.ts';
 import { troubleOf } from './lostImage.ts';
@@ -197,7 +198,10 @@ function updating(
 
 function instancesUnready(_facts: ServiceJobFacts, { counts, live, vacating }: ReadinessInput) {
   if (counts.running >= counts.desired) return undefined;
-  const waits = vacating === 0 ? '' : `, ${countedVerb(vacating, 'wait')}: ${VACATING}`;
+  const waits =
+    vacating === 0
+      ? ''
+      : `, ${countedVerb(vacating, 'wait')}: ${describeWait([{ code: 'PodBeingDeleted' }])}`;
   return { reason: unreadyReason(live, vacating), detail: waits + describeUnready(live) };
 }
 

@@ -7,6 +7,7 @@
  * 3. Once all victims of the batch have ended, the job checks the room again, and stops the old
  *    tasks (`afterVictims`).
  */
+import { describeWait } from '../../../../common/explain/waits/describeWait.ts';
 import { equal } from '../../../../common/model/resources.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { Replaceable, ReplaceableInput } from '../../placement/decideReplaceable.ts';
@@ -98,5 +99,5 @@ export function goesOnWithoutExtras(
 export function describePreempting({ status }: SharedFacts, { preempting }: SuccessorRoom) {
   if (preempting.length === 0) return undefined;
   const detail = roomBeingMade(status.preemptions ?? []);
-  return `old instances keep running until preemption has freed capacity for their replacements${detail === undefined ? '' : `: ${detail}`}`;
+  return `old instances keep running until preemption has freed capacity for their replacements${detail === undefined ? '' : `: ${describeWait([detail])}`}`;
 }

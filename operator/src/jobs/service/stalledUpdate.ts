@@ -1,3 +1,4 @@
+import { describeWait } from '../../../../common/explain/waits/describeWait.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { ownUpdate } from './currentUpdate.ts';
@@ -50,7 +51,8 @@ export function roomStall(
   const { maxWaitSeconds = DEFAULT_MAX_WAIT_SECONDS } = facts.spec.update ?? {};
   const { pendingReport: report, nowMs, pendingSinceMs } = facts;
   const awaitsOffer = report?.fits === true && nowMs - pendingSinceMs < MAX_OFFER_WAIT_MS;
-  const detail = held ?? facts.rejection?.message ?? (awaitsOffer ? undefined : report?.summary);
+  const summary = report && !awaitsOffer ? describeWait(report.causes) : undefined;
+  const detail = held ?? facts.rejection?.message ?? summary;
   // Every replaced instance waits briefly for its turn, which is not worth a status write.
   if (detail === undefined) return undefined;
   return {

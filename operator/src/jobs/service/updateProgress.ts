@@ -1,3 +1,4 @@
+import { describeWait } from '../../../../common/explain/waits/describeWait.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { PendingSlot } from '../../../../common/model/job.ts';
 import { fits } from '../../../../common/model/resources.ts';
@@ -344,7 +345,7 @@ function neededOf(facts: ServiceJobFacts, job: JobInstances, lost: number): numb
 }
 
 const whyPending = (facts: ServiceJobFacts): string | undefined =>
-  facts.rejection?.message ?? facts.pendingReport?.summary;
+  facts.rejection?.message ?? (facts.pendingReport && describeWait(facts.pendingReport.causes));
 
 function noRoom(facts: ServiceJobFacts): string {
   const why = whyPending(facts);

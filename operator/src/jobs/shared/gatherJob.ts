@@ -223,15 +223,19 @@ const servedOf = ({ pending, preemptions = [], gathering }: NonNullable<JobObjec
 const whyClaimsHold = (shared?: ClaimsVerdict, own?: ClaimsVerdict): string | undefined =>
   shared?.fault ?? own?.fault ?? shared?.busy ?? own?.busy;
 
-const reportOfHold = (summary: string | undefined): PendingReport | undefined =>
-  summary === undefined ? undefined : { fits: false, summary, heldBack: [] };
+const reportOfHold = (message: string | undefined): PendingReport | undefined =>
+  message === undefined
+    ? undefined
+    : { fits: false, causes: [{ code: 'Blocked', message }], heldBack: [] };
 
 /** Each instance of an AdhocJob with `perAgent` waits for another agent: see `decideAgentStarts`. */
 const reportOf = (kind: JobKind, job: JobObject, report: () => PendingReport) =>
   kind === 'AdhocJob' && isPerAgent(job) ? undefined : report();
 
-const withNotes = (report: PendingReport, notes: readonly string[] = []): PendingReport =>
-  notes.length === 0 ? report : { ...report, summary: [report.summary, ...notes].join('; ') };
+function withNotes(report: PendingReport, notes: readonly string[] = []): PendingReport {
+  const causes = notes.map((message) => ({ code: 'Note', message }) as const);
+  return notes.length === 0 ? report : { ...report, causes: [...report.causes, ...causes] };
+}
 
 /**
  * True if the status shows a running job without waiting instances. Each replaced instance of such a

@@ -1,6 +1,15 @@
+import { CLAUSE_SEPARATOR } from '../../../../common/explain/phrases.ts';
+import {
+  describeParts,
+  describeWait,
+  MAX_SUMMARY,
+  type WaitingPart,
+} from '../../../../common/explain/waits/describeWait.ts';
+import { storeCauses } from '../../../../common/explain/waits/storeCauses.ts';
+import type { WaitCause } from '../../../../common/model/causes/waitCause.ts';
 import type { PendingSlot } from '../../../../common/model/job.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import { MAX_SUMMARY, WAITING_FOR_TURN } from '../../placement/decidePendingReport.ts';
+import { WAITS_FOR_TURN } from '../../placement/countAgents.ts';
 import type { JobFacts } from './types.ts';
 
 /** Pending instances of a job, grouped by the reason they wait. */
@@ -14,8 +23,6 @@ export interface WaitingInstances {
   /** Further instances that wait until others end, since spec.parallelism limits how many run. */
   readonly queue?: { readonly instances: number; readonly parallelism: number | undefined };
 }
-
-export const VACATING = 'the Pod of the ended task is being deleted';
 
 type Facts = Pick<
   JobFacts<unknown, unknown>,
@@ -33,29 +40,33 @@ const vacatingWithoutRoom = (facts: Facts, { vacating = 0, blocked }: WaitingIns
  * Explains why instances are pending and what would help. The text is also used in the job's
  * condition, and repeated events about that condition are merged.
  */
-export function whyWaiting(facts: Facts, waiting: WaitingInstances): string {
+export const whyWaiting = (facts: Facts, waiting: WaitingInstances): string =>
+  describeParts(waitingParts(facts, waiting));
+
+/** Divides the pending instances by the cause of their wait. A fault stops them all. */
+function waitingParts(facts: Facts, waiting: WaitingInstances): readonly WaitingPart[] {
   const { slots, vacating = 0, queue, blocked } = waiting;
-  const cause = facts.fault ?? facts.rejection;
-  if (cause !== undefined) return cause.message;
+  const fault = facts.fault ?? facts.rejection;
+  if (fault !== undefined)
+    return [{ instances: slots.length, causes: [{ code: 'Fault', message: fault.message }] }];
   const backingOff = slots.filter((slot) => slot.notBeforeMs !== undefined).length;
   const lingering = slots.filter((slot) => slot.waitsForSidecars === true).length;
   const roomless = vacatingWithoutRoom(facts, waiting);
-  const reasons = [
-    {
-      instances: slots.length - backingOff + roomless,
-      why: blocked ?? facts.pendingReport?.summary ?? WAITING_FOR_TURN,
-    },
-    { instances: backingOff - lingering, why: 'backing off after failed or short-lived runs' },
-    { instances: lingering, why: 'the other containers of the ended task are being stopped' },
-    { instances: vacating - roomless, why: VACATING },
+  const ofDue: readonly WaitCause[] =
+    blocked === undefined
+      ? (facts.pendingReport?.causes ?? [WAITS_FOR_TURN])
+      : [{ code: 'Blocked', message: blocked }];
+  const parts: readonly WaitingPart[] = [
+    { instances: slots.length - backingOff + roomless, causes: ofDue },
+    { instances: backingOff - lingering, causes: [{ code: 'BackingOff' }] },
+    { instances: lingering, causes: [{ code: 'SidecarsStopping' }] },
+    { instances: vacating - roomless, causes: [{ code: 'PodBeingDeleted' }] },
     {
       instances: queue?.instances ?? 0,
-      why: `spec.parallelism lets ${queue?.parallelism} run at once`,
+      causes: [{ code: 'Parallelism', count: queue?.parallelism }],
     },
-  ].filter(({ instances }) => instances > 0);
-  return reasons
-    .map(({ instances, why }) => (reasons.length === 1 ? why : `${instances} of them: ${why}`))
-    .join('; ');
+  ];
+  return parts.filter(({ instances }) => instances > 0);
 }
 
 /**
@@ -67,34 +78,25 @@ export const isQueued = (facts: Facts, { slots, blocked }: WaitingInstances): bo
   slots.some((slot) => slot.notBeforeMs === undefined);
 
 /** `status.pending` of a job with pending instances. */
-export function pendingStatus(
-  facts: Facts,
-  waiting: WaitingInstances,
-): { instances: number; since: string; summary: string; heldBack?: PendingStatusRow[] } {
+export function pendingStatus(facts: Facts, waiting: WaitingInstances) {
+  const { slots, vacating = 0, queue, blocked } = waiting;
   const { pendingReport: report } = facts;
-  const cause = facts.fault ?? facts.rejection;
-  const backingOffMs = waiting.slots
+  const fault = facts.fault ?? facts.rejection;
+  const backingOffMs = slots
     .flatMap((slot) => slot.notBeforeMs ?? [])
     .toSorted((left, right) => left - right);
-  const nextMs = cause === undefined ? backingOffMs[0] : cause.retryAtMs;
-  const next = nextMs === undefined ? '' : `; next try at ${isoTime(nextMs)}`;
+  const untilMs = fault === undefined ? backingOffMs[0] : fault.retryAtMs;
+  const nextTry: WaitCause[] = untilMs === undefined ? [] : [{ code: 'NextTry', untilMs }];
+  const parts = waitingParts(facts, waiting);
+  const texts = [describeParts(parts), ...nextTry.map((cause) => describeWait([cause]))];
   // The per-agent checks apply only if some instance waits for room.
-  const seeking = waiting.slots.length - backingOffMs.length + vacatingWithoutRoom(facts, waiting);
-  const isUpToAgents = (cause ?? waiting.blocked) === undefined && seeking > 0;
+  const seeking = slots.length - backingOffMs.length + vacatingWithoutRoom(facts, waiting);
+  const isUpToAgents = fault === undefined && blocked === undefined && seeking > 0;
   return {
-    instances: waiting.slots.length + (waiting.vacating ?? 0) + (waiting.queue?.instances ?? 0),
+    instances: slots.length + vacating + (queue?.instances ?? 0),
     since: isoTime(facts.pendingSinceMs),
-    summary: `${whyWaiting(facts, waiting)}${next}`.slice(0, MAX_SUMMARY),
-    ...(report === undefined || !isUpToAgents
-      ? {}
-      : { heldBack: report.heldBack.map((row) => ({ ...row })) }),
+    summary: texts.join(CLAUSE_SEPARATOR).slice(0, MAX_SUMMARY),
+    causes: storeCauses([...parts.flatMap(({ causes }) => causes), ...nextTry]),
+    ...(report && isUpToAgents && { heldBack: [...report.heldBack] }),
   };
-}
-
-interface PendingStatusRow {
-  check: string;
-  cause?: string;
-  agents: number;
-  nearestAgent?: string;
-  shortfall?: { readonly [name: string]: string };
 }

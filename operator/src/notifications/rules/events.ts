@@ -1,8 +1,8 @@
-import { storedSkip } from '../../../../common/explain/storedPhrases.ts';
+import { causesOf, storedSkip } from '../../../../common/explain/storedPhrases.ts';
+import { findCause } from '../../../../common/model/causes/storedWaitCause.ts';
 import { resultRecordedAt } from '../../../../common/model/resultRecordedAt.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { DEFAULT_LONG_WAIT_SECONDS } from '../../../../common/schema/crd/notifications.ts';
-import { WAITING_FOR_TURN } from '../../placement/decidePendingReport.ts';
 import { STUCK_REASONS } from '../../tasks/rules/podState.ts';
 import type { Outbox, Receiver, Subject, UnsentNotification } from '../types.ts';
 
@@ -145,7 +145,7 @@ function isTakingTurns({ spec: { parallelism }, status }: Subject): boolean {
   const { assigned = 0, starting = 0, running = 0, killing = 0 } = status?.counts ?? {};
   return (
     assigned + starting + running + killing >= parallelism ||
-    status?.pending?.summary.includes(WAITING_FOR_TURN) === true
+    findCause(causesOf(status?.pending), 'WaitsForTurn') !== undefined
   );
 }
 

@@ -1,6 +1,6 @@
+import type { Veto } from '../../../../common/model/causes/veto.ts';
 import { addCount, entryOf } from '../../../../common/model/memo.ts';
 import type { HostPort, PodPlacement } from '../../../../common/model/podPlacement.ts';
-import type { Veto } from '../vetoes.ts';
 import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
 
 const EVERY_ADDRESS = '0.0.0.0';

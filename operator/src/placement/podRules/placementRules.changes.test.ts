@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { vetoText } from '../../../../common/model/causes/veto.ts';
 import { MAX_POD_TERMS } from '../../../../common/model/podPlacement.ts';
 import type { PodRules } from '../../../../common/model/podRules.ts';
 import {
@@ -6,7 +7,6 @@ import {
   handCluster,
   seenOf,
 } from '../../../../test/support/placement/handCluster.ts';
-import { vetoText } from '../vetoes.ts';
 import { placementOf, readPlacement } from './placementOf.ts';
 import { PlacementRules } from './placementRules.ts';
 import { avoidedValues, avoiding, lookupsFor } from './podCounter.ts';

@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
+import { vetoText } from '../../../../common/model/causes/veto.ts';
 import type { PodRules, SpreadConstraint } from '../../../../common/model/podRules.ts';
 import {
   type HandNode,
   type HandPod,
   handCluster,
 } from '../../../../test/support/placement/handCluster.ts';
-import { vetoText } from '../vetoes.ts';
 import { readPlacement } from './placementOf.ts';
 import { PlacementRules } from './placementRules.ts';
 

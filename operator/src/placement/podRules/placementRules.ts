@@ -1,6 +1,6 @@
+import type { Veto } from '../../../../common/model/causes/veto.ts';
 import type { PodPlacement } from '../../../../common/model/podPlacement.ts';
 import { taintText, untolerated } from '../../../../common/model/taints.ts';
-import type { Veto } from '../vetoes.ts';
 import { HostPorts } from './hostPorts.ts';
 import { selectsNode } from './nodeSelector.ts';
 import { PodAffinity } from './podAffinity.ts';

@@ -1,6 +1,6 @@
+import type { Veto } from '../../../../common/model/causes/veto.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 import type { PodPlacement, PodTerm } from '../../../../common/model/podPlacement.ts';
-import type { Veto } from '../vetoes.ts';
 import { avoiding, matchingAll, termMatchesPod } from './podCounter.ts';
 import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
 import { TopologyCounts } from './topologyCounts.ts';

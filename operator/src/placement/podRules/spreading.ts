@@ -1,7 +1,7 @@
+import type { Veto } from '../../../../common/model/causes/veto.ts';
 import { selects, selectsAll } from '../../../../common/model/labelSelector.ts';
 import type { PodPlacement, SpreadRule } from '../../../../common/model/podPlacement.ts';
 import { untolerated } from '../../../../common/model/taints.ts';
-import type { Veto } from '../vetoes.ts';
 import { selectsNode } from './nodeSelector.ts';
 import { lookupsFor } from './podCounter.ts';
 import type { PodCounter, SeenCluster, SeenNode, SeenPod, Topology } from './seen.ts';

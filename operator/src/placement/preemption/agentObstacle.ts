@@ -1,28 +1,26 @@
+import type { VetoCode } from '../../../../common/model/causes/veto.ts';
+import { plainVeto, vetoText } from '../../../../common/model/causes/veto.ts';
+import type { LimitInTheWay, Refusal } from '../../../../common/model/causes/waitCause.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { amountOf, type Resources } from '../../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { checksReading, failedCheck } from '../fitChecks.ts';
-import { inPool, type QuotaVeto, quotaVeto, requestOn } from '../quotaChecks.ts';
+import { type QuotaVeto, quotaVeto, requestOn } from '../quotaChecks.ts';
 import { ifAllWereLent } from '../quotaUse.ts';
 import { seenPodOf } from '../seenPod.ts';
-import { type Sentence, sentenceOf, type Veto, type VetoCode, vetoText } from '../vetoes.ts';
 import type { Forecast } from './forecast.ts';
 
 /**
  * Why a waiting task does not fit on an agent: the first check that fails there. An obstacle also
  * tells which running tasks could be stopped so that the check passes.
  */
-export interface AgentObstacle {
-  readonly veto: Veto;
-  /** True if removing the obstacle would take more than `MAX_VICTIMS` victims. */
-  readonly needsTooMany?: boolean;
+export interface AgentObstacle extends Refusal {
   /**
    * A cache key. If two obstacles have the same id, the same victims on other agents can remove
    * both, so the search lists those victims only once.
    */
   readonly id: string;
-  readonly sentence: Sentence;
   /**
    * The role whose quota limit the waiting task would exceed. A victim on another agent helps only
    * if it belongs to this role or a sub-role.
@@ -83,7 +81,6 @@ export function obstacleOn(
     const quota = lent && forecast.leavingFrom(agent.id).length > 0 ? lent : forecast.quota;
     const veto = quotaVeto(quota, requestOn(host, group));
     if (veto === undefined) return undefined;
-    const sentence = veto.summary === undefined ? sentenceOf(veto) : atLimit(veto, group);
     // A victim also helps if it frees reserved resources on this agent. The waiting task can use
     // these resources without needing more quota.
     const freesReserved = (task: TaskView): boolean =>
@@ -92,7 +89,7 @@ export function obstacleOn(
       veto,
       limitOf: veto.limitOf,
       id: `${vetoText(veto)} ${veto.limitOf} ${veto.resource}`,
-      sentence,
+      limit: veto.causes && limitOf(veto, group),
       isEasedBy: (task) => freesReserved(task) || veto.isEasedBy(forecast.charged(task)),
       isFutile: (task) => !freesReserved(task) && veto.isFutile?.(task) === true,
       lacks: { [veto.resource]: amountOf(group.resources, veto.resource) },
@@ -114,7 +111,6 @@ export function obstacleOn(
   return {
     veto: failed,
     id: vetoText(failed),
-    sentence: sentenceOf(failed),
     isEasedBy: easing,
     lacks,
     shortage:
@@ -128,10 +124,10 @@ function shortageOf({ code, excesses: [first] = [] }: QuotaVeto): AgentObstacle[
   return { name: first.resource, amount: first.consumed + first.requested - first.limit };
 }
 
-function atLimit({ code, limitOf, resource, pool }: QuotaVeto, { tier }: TaskGroup): Sentence {
-  const where = code === 'TierLimit' ? ` for tier ${tier}` : inPool(pool);
-  const limit = `the ${resource} limit of role ${limitOf}${where}`;
-  return [`has capacity only beyond ${limit}`, `have capacity only beyond ${limit}`];
+/** Assumes: the veto is that of a limit. */
+function limitOf(veto: QuotaVeto, { tier }: TaskGroup): LimitInTheWay {
+  const { code, limitOf: role = '', resource, pool } = veto;
+  return code === 'TierLimit' ? { role, resource, tier } : { role, resource, pool };
 }
 
 /**
@@ -142,5 +138,9 @@ export const mayBeCausedByVictims = ({ veto: { code } }: AgentObstacle): boolean
   code === 'Insufficient' ||
   ['PodAffinity', 'TopologySpread', 'HeldForGuarantee', 'BreaksNeededGang'].includes(code);
 
-/** The fields of an obstacle that are reported if no victims can remove the obstacle. */
-export type Failure = Pick<AgentObstacle, 'veto' | 'sentence' | 'needsTooMany'>;
+/** Returns the part of an obstacle that is reported if no victims can remove it. */
+export const refusalOf = ({ veto, limit, maxVictims }: Refusal): Refusal => ({
+  veto: plainVeto(veto),
+  limit,
+  maxVictims,
+});

@@ -2,7 +2,6 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { spareAmong } from '../gangParts.ts';
-import { sentenceOf } from '../vetoes.ts';
 import { type AgentObstacle, obstacleOn } from './agentObstacle.ts';
 import { isReachable } from './isReachable.ts';
 import { MAX_VICTIMS } from './searchVictims.ts';
@@ -84,7 +83,6 @@ export function obstacleAfterGangs(
 const LOSES_ANCHOR: AgentObstacle = {
   veto: { code: 'BreaksNeededGang' },
   id: 'BreaksNeededGang',
-  sentence: sentenceOf({ code: 'BreaksNeededGang' }),
   isEasedBy: () => false,
   lacks: {},
   reach: 'agent',

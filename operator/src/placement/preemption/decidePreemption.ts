@@ -14,8 +14,8 @@ import { type Drafted, draftRoom, undraft, type Wanted } from './draftRoom.ts';
 import { Effort } from './effort.ts';
 import type { Forecast } from './forecast.ts';
 import { draftOverLowerPriorities } from './lowerPriorities.ts';
+import type { NoPlan } from './noPlan.ts';
 import { isFreeNow } from './partSearch.ts';
-import type { NoPlan } from './searchAgents.ts';
 import { type Draft, spareVictims } from './spareVictims.ts';
 import type { PreemptionState } from './state.ts';
 

@@ -1,22 +1,22 @@
+import type { WaitCauseOf } from '../../../../common/model/causes/waitCause.ts';
 import { type MemberBatch, sizeOfBatches } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
-import { formatResources } from '../../../../common/schema/quantity.ts';
 import { poolsAmong } from '../../allocator/poolRoles.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
-import { inPool, quotaVeto } from '../quotaChecks.ts';
+import { quotaVeto } from '../quotaChecks.ts';
 import { fitsWhenEmpty, roomWhenEmpty } from '../roomWhenEmpty.ts';
-import { countedSentence } from '../vetoes.ts';
+import { refusalOf } from './agentObstacle.ts';
 import { compareDamage, sortByRank } from './damage.ts';
 import { blameIn, type Domain, inPoolOrder, stepOf } from './draftFreeRoom.ts';
 import { type Drafted, joinDrafted, undraft, type Wanted, type Whole } from './draftRoom.ts';
 import type { Forecast } from './forecast.ts';
 import { hasVictims } from './hasVictims.ts';
+import type { NoPlan } from './noPlan.ts';
 import { inSharedPools, mustJoin } from './partDomains.ts';
 import { PartSearch } from './partSearch.ts';
 import { booksFor } from './rights.ts';
-import type { NoPlan } from './searchAgents.ts';
 import type { PreemptionState } from './state.ts';
 
 /** The search stops once it has found this many topology domains that fit the whole gang. */
@@ -102,12 +102,14 @@ export function draftGang(
   }
   const { noPlan: blocked, changesAtMs } = joinDrafted(tried);
   const veto = exceededLimit(forecast, batches, ordered);
-  const ofQuota =
-    veto &&
-    `, and the Quota of role ${veto.limitOf} leaves too little ${veto.resource}${inPool(veto.pool)} now`;
-  const noPlan = {
-    ...whyNoGang(wanted, blocked, ofQuota ?? describeLack(forecast, search.nearest)),
-    briefly: whyNoGang(wanted, blocked, ofQuota ?? '').why,
+  const limit = veto && { role: veto.limitOf ?? '', resource: veto.resource, pool: veto.pool };
+  const waits = { ...gangWaits(wanted), limit };
+  const obstacle = limit ? undefined : commonObstacle(forecast, search.nearest);
+  const blockers = blocked?.causes ?? [];
+  const noPlan: NoPlan = {
+    kind: blocked === undefined ? 'waiting' : 'blocked',
+    causes: [{ ...waits, obstacle }, ...blockers],
+    briefly: [waits, ...blockers],
     limitOf: veto?.limitOf,
   };
   return { rules: new Map(), drafts: [], noPlan, changesAtMs };
@@ -164,10 +166,13 @@ function exceededLimit(
 
 /**
  * Explains why only a part of the gang fits, by naming the most common obstacle among the agents.
- * Returns '' if no member fits, because the job's pending report already explains that case.
+ * Returns undefined if no member fits, because the job's pending report already explains that case.
  */
-function describeLack(forecast: Forecast, nearest: PartSearch['nearest']): string {
-  if (nearest === undefined) return '';
+function commonObstacle(
+  forecast: Forecast,
+  nearest: PartSearch['nearest'],
+): WaitCauseOf<'GangWaits'>['obstacle'] {
+  if (nearest === undefined) return undefined;
   const { group, obstacles } = nearest;
   const context = forecast.contextOf(group);
   const ofUsable = [...obstacles].flatMap(([agent, obstacle]) =>
@@ -178,23 +183,22 @@ function describeLack(forecast: Forecast, nearest: PartSearch['nearest']): strin
       ([left, first], [right, other]) => other.length - first.length || comparePaths(left, right),
     )
     .map(([, alike]) => alike);
-  if (same[0] === undefined) return '';
-  const size = Object.entries(formatResources(group.resources)).map((pair) => pair.join(' '));
-  const member = group.gang?.parts ? ` for a member of ${size.join(', ') || 'no requests'}` : '';
-  return `: beside the instances that fit, ${countedSentence(same[0].veto, same[0].sentence, same.length)}${member}`;
+  if (same[0] === undefined) return undefined;
+  const member = group.gang?.parts ? group.resources : undefined;
+  return { ...refusalOf(same[0]), count: same.length, member };
 }
 
 /**
- * Explains why a gang gets no room. The message omits how many members would fit now. That number
- * can change whenever a task ends, and each change would rewrite the job's status.
+ * Says what a gang waits for. The cause omits how many members would fit now. That number can change
+ * whenever a task ends, and each change would rewrite the job's status.
  */
-function whyNoGang({ tasks, whole }: Wanted, blocked: NoPlan | undefined, lack: string): NoPlan {
-  const instances = `${tasks}${whole?.members.length ? ' more' : ''} ${tasks === 1 ? 'instance' : 'instances'}`;
-  const pool = whole?.batches?.[0]?.group.gang?.parts ? 'pool per part' : 'pool';
-  const bounds = [whole?.choosesPool ? pool : [], whole?.topologyKey ?? []].flat();
-  const where = bounds.length === 0 ? '' : ` within one ${bounds.join(' and one ')}`;
-  const why = `the gang waits until there is enough capacity and quota for ${instances}${where}${lack}`;
-  return blocked === undefined
-    ? { kind: 'waiting', why }
-    : { kind: 'blocked', why: `${why}; ${blocked.why}` };
+function gangWaits({ tasks, whole }: Wanted): WaitCauseOf<'GangWaits'> {
+  const inOnePool = whole?.batches?.[0]?.group.gang?.parts ? 'part' : 'gang';
+  return {
+    code: 'GangWaits',
+    count: tasks,
+    hasRunningMembers: Boolean(whole?.members.length),
+    onePool: whole?.choosesPool ? inOnePool : undefined,
+    topologyKey: whole?.topologyKey,
+  };
 }

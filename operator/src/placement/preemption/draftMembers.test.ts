@@ -19,7 +19,7 @@ import {
 } from '../../../../test/support/preemptionState.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { draftMembers } from './draftMembers.ts';
-import type { NoPlan } from './searchAgents.ts';
+import type { NoPlan } from './noPlan.ts';
 
 interface Row extends Partial<ClusterSetting> {
   readonly when: string;

@@ -22,8 +22,9 @@ import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { AgentObstacle } from './agentObstacle.ts';
 import { Candidates } from './candidates.ts';
+import type { FailedSearch, NoPlan } from './noPlan.ts';
 import { Rights } from './rights.ts';
-import { explain, type FailedSearch, type NoPlan, searchAgents, Walls } from './searchAgents.ts';
+import { explain, searchAgents, Walls } from './searchAgents.ts';
 
 const numbered = (count: number, labels = {}) =>
   Array.from({ length: count }, (_, at) => cpuAgent(`n${10 + at}`, 2, labels));

@@ -91,7 +91,7 @@ export function searchVictims(search: VictimSearch): SearchResult {
     spent += STEP_VISITS + excluded.size + easing.length * (chosen.length + 1);
     const isDeadEnd = !maySuffice(allowed, obstacle);
     if (isDeadEnd || chosen.length === MAX_VICTIMS) {
-      deadEnd ??= isDeadEnd ? obstacle : withTooMany(obstacle);
+      deadEnd ??= isDeadEnd ? obstacle : { ...obstacle, maxVictims: MAX_VICTIMS };
       // No task helps to remove this obstacle, so other sets of victims would fail too. Stop the
       // search, unless a chosen victim may have caused the obstacle. In that case another set may
       // succeed, so allow a few more steps.
@@ -142,7 +142,8 @@ function chooseGreedily(search: VictimSearch) {
   for (;;) {
     const obstacle = search.obstacle();
     if (obstacle === undefined) return { chosen, obstacle };
-    if (chosen.length === MAX_VICTIMS) return { chosen, obstacle: withTooMany(obstacle) };
+    if (chosen.length === MAX_VICTIMS)
+      return { chosen, obstacle: { ...obstacle, maxVictims: MAX_VICTIMS } };
     const damages = entryOf(byObstacle, obstacle.id, () => {
       const options = mostPromisingFirst(search.candidates(obstacle), obstacle.lacks, (task) =>
         search.damageOf([task]),
@@ -198,14 +199,6 @@ const maySuffice = (tasks: readonly TaskView[], { shortage }: AgentObstacle): bo
 
 /** The cost of one step of the search. `Forecast.visits` explains the unit. */
 const STEP_VISITS = 50;
-
-/** Adds a note to the obstacle's message: one instance may have at most `MAX_VICTIMS` victims. */
-function withTooMany(obstacle: AgentObstacle): AgentObstacle {
-  const [singular, plural = singular] = obstacle.sentence;
-  const cap = ` (one instance may preempt at most ${MAX_VICTIMS} tasks)`;
-  const sentence = [singular + cap, plural + cap] as const;
-  return { ...obstacle, needsTooMany: true, sentence };
-}
 
 /** Whether the task's disruption budget allows evicting it in addition to the `chosen` victims. */
 export function isAllowed(

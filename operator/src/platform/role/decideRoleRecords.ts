@@ -5,6 +5,7 @@
  * stand-in in the place of the deleted Role. The record ends with the Quota, or when no namespace
  * has the role any more.
  */
+import { shortList } from '../../../../common/explain/phrases.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
 import { memoizePair } from '../../../../common/model/memo.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
@@ -21,7 +22,6 @@ import {
 } from '../../../../common/schema/givenRoles.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import { specsByPath } from '../../allocator/quotaCheck.ts';
-import { shortList } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE, hasLimits, NO_QUOTA, type RoleTable } from '../../capacity/roleTable.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 

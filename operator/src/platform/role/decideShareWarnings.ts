@@ -1,3 +1,5 @@
+import { nameRoles } from '../../../../common/explain/phrases.ts';
+import { howToTurnOn, whenItComes } from '../../../../common/explain/waits/shareWording.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import {
   amountOf,
@@ -28,7 +30,6 @@ import {
   type Entitlements,
   ownPath,
 } from '../../sharing/decideEntitlements.ts';
-import { howToTurnOn, nameRoles, whenItComes } from '../../sharing/describeShare.ts';
 import { needsReclaim } from '../../sharing/rank.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
 import type { ShareBooks, WaitingClass } from '../../sharing/shareBooks.ts';
@@ -199,7 +200,7 @@ function borrowerCauses(
           reason: 'ReclaimOff',
           message: `${holders}, ${howToTurnOn({ parent, isGuaranteed: true })}`,
         }
-      : { reason: 'Lent', message: `${holders}, ${whenItComes({ sharing })}` };
+      : { reason: 'Lent', message: `${holders}, ${whenItComes(sharing)}` };
   }).sort((left, right) => Number(left.reason === 'Lent') - Number(right.reason === 'Lent'));
 }
 

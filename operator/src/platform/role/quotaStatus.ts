@@ -1,3 +1,4 @@
+import { describeWait } from '../../../../common/explain/waits/describeWait.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 import { TIERS } from '../../../../common/model/job.ts';
 import { amountOf, equal, type Resources, subtract } from '../../../../common/model/resources.ts';
@@ -12,9 +13,9 @@ import {
 } from '../../../../common/schema/quantity.ts';
 import type { QuotaScope, TierAmounts } from '../../allocator/types.ts';
 import { formatWithZeros, shadowedBy } from '../../capacity/amountsInStatus.ts';
-import type { ReservedShare } from '../../capacity/describeReserved.ts';
 import { scopeKey } from '../../capacity/limits.ts';
 import { beyondConsumed, promisedIn, type QuotaLedger } from '../../capacity/quotaLedger.ts';
+import type { ReservedShare } from '../../capacity/reservedShare.ts';
 import {
   hasLimits,
   type QuotaValues,
@@ -240,7 +241,7 @@ function overCommitted(role: string, values: QuotaValues, figures: QuotaFigures)
     const reserved = reservedShares(Object.fromEntries(exceeded), pool);
     return [
       ...aboveLimits(most, has, '').map(inPool(pool)),
-      ...reserved.map(({ message }) => message),
+      ...reserved.map((share) => describeWait([share])),
     ];
   };
   const parts = [

@@ -1,7 +1,7 @@
+import { shortList } from '../../../../common/explain/phrases.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { MAX_STATUS_NAMES } from '../../../../common/schema/crd/stage.ts';
 import type { StageObject } from '../../../../common/schema/mezzoKinds.ts';
-import { shortList } from '../../capacity/rolePermissions.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
 import { stallsAtMs, withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import { overriddenNames } from './decideAliases.ts';

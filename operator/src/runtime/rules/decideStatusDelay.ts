@@ -5,6 +5,7 @@
  * its result. When hundreds of jobs start together, those writes delay their Pods. So a busy cluster
  * stores only the result of such a job, and the other states only if they last.
  */
+import { hasCode, type StoredWaitCause } from '../../../../common/model/causes/storedWaitCause.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 import { RECONCILING } from '../../../../common/model/progress.ts';
 import type {
@@ -59,7 +60,8 @@ export function decideStatusDelay(
   next: Report,
   mergesStart = false,
 ): StatusChange | undefined {
-  const [before, after] = [stored.status, next.status];
+  const before = stored.status;
+  const after = next.status;
   if (equalJson(before, after)) return undefined;
   if (isRecord(stored, after, mergesStart)) return { kind: 'record' };
   // The Pod of a finished task stays until the status has its result. The children of a job that has
@@ -72,7 +74,8 @@ export function decideStatusDelay(
     return { kind: 'state', state };
   if (after.update?.state.startsWith('ROLLING_')) return { kind: 'progress' };
   if (!equalJson(causeOf(before), causeOf(after))) return { kind: 'state', state };
-  const [said, says] = [wordsOf(before), wordsOf(after)];
+  const said = withoutReportFigures(before);
+  const says = withoutReportFigures(after);
   if (!equalJson({ ...said, pending: says.pending }, says)) return { kind: 'progress' };
   return { kind: equalJson(said.pending, says.pending) ? 'figures' : 'remarks' };
 }
@@ -146,39 +149,49 @@ const stateOf = ({ conditions = [] }: Status, ignored: readonly string[]): strin
     .flatMap(({ status, reason }) => (ignored.includes(reason) ? [] : status + reason))
     .join();
 
-/**
- * Matches what changes in the reason for a wait whenever a Pod starts or ends: numbers that are no
- * part of a name, the nearest node, and the time of the count.
- */
-const FIGURES = /(?<![\w/.-])\d[\w.:-]*| \(nearest: [^)]*\)|; the nodes were counted at [^;]*/g;
+/** Leaves out what changes in a cause whenever a Pod starts or ends: its counts, amounts and time. */
+const subjectsOf = ({ code, role, pool, tier, nodes, detail, excesses }: StoredWaitCause) => ({
+  code,
+  role,
+  pool,
+  tier,
+  nodes,
+  detail,
+  resources: excesses?.map(({ resource }) => resource),
+});
 
 /** Returns the status without the figures of its pending report. Other messages stay whole. */
-function wordsOf(status: Status) {
+function withoutReportFigures(status: Status) {
   const { pending, conditions } = status;
   if (pending?.heldBack === undefined) return status;
-  const summary = pending.summary.replaceAll(FIGURES, '');
   return {
     ...status,
+    // A condition repeats the summary.
     conditions: conditions?.map((each) => ({
       ...each,
       message: each.message.replace(pending.summary, ''),
     })),
     pending: {
       instances: pending.instances,
-      summary,
+      causes: pending.causes?.filter((cause) => !hasCode(cause, 'NodesCountedAt')).map(subjectsOf),
       heldBack: pending.heldBack.map(({ check, cause }) => `${check} ${cause}`).sort(),
     },
   };
 }
 
 /**
- * The first clause of a pending report names the cause. The checks that the agents fail are a part of
- * it, unless it is a limit: an agent with room would then not help. A test in placement/ ties
- * the pattern to the real reports.
+ * Returns the main cause of a wait, with the counts and the conditions. The checks that the agents fail
+ * are a part of that cause, unless it is a limit: an agent with room would then not help.
  */
 function causeOf(status: Status): object {
-  const { counts, conditions, pending } = wordsOf(status);
-  const [cause = ''] = pending?.summary.split('; ') ?? [];
-  const checks = /^role \S+ is at its limit/.test(cause) ? undefined : pending?.heldBack;
-  return { counts, conditions, cause, instances: pending?.instances, checks };
+  const { counts, conditions, pending } = withoutReportFigures(status);
+  const main = status.pending?.causes?.[0];
+  const checks = hasCode(main, 'RoleLimit') ? undefined : pending?.heldBack;
+  return {
+    counts,
+    conditions,
+    cause: main && subjectsOf(main),
+    instances: pending?.instances,
+    checks,
+  };
 }

@@ -6,6 +6,3 @@ export const SUBSTITUTE_LIMITS = { cpus: '0', mem: '0' };
 /** True if a cached Quota has these limits. A written limit of 0 is another object. */
 export const hasSubstituteLimits = (quota: QuotaObject): boolean =>
   quota.spec.limits === SUBSTITUTE_LIMITS;
-
-export const describeUnreadableQuota = (quota: string, role: string): string =>
-  `Quota \`${quota}\` cannot be read, so role \`${role}\` gets no further resources; have an administrator correct the field that its event Unreadable names`;

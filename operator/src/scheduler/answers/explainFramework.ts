@@ -1,8 +1,12 @@
-import { inFrameworkWords } from '../../../../common/model/frameworkWords.ts';
+import { describeFrameworkNote, describeNeeds } from '../../../../common/explain/frameworkNotes.ts';
+import { describeWait } from '../../../../common/explain/waits/describeWait.ts';
+import { storeCauses } from '../../../../common/explain/waits/storeCauses.ts';
+import type { FrameworkNote, TaskNeeds } from '../../../../common/model/causes/frameworkNote.ts';
+import type { WaitCause } from '../../../../common/model/causes/waitCause.ts';
 import { type FrameworkId, type RolePath, rolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
-import { amountOf, fits, type Resources } from '../../../../common/model/resources.ts';
+import { amountOf, fits } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type {
   FrameworkWaits,
@@ -13,7 +17,7 @@ import type { AllocatorFramework } from '../../allocator/types.ts';
 import { gatherRoles } from '../../capacity/namespaceRoles.ts';
 import { tierFault } from '../../capacity/rolePermissions.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
-import { countOf, type RoleReasons } from '../../offers/decideOfferReasons.ts';
+import { type RoleReasons } from '../../offers/decideOfferReasons.ts';
 import { ANSWER_WAIT_MS } from '../../offers/types.ts';
 import type { PendingReport } from '../../placement/decidePendingReport.ts';
 import { hasSearched } from '../frameworks/decideBackOff.ts';
@@ -45,15 +49,6 @@ interface Subject extends Sources {
 /** Maximum number of lines that one answer explains. Each explanation may evaluate every agent. */
 const MAX_EXPLAINED = 5;
 
-const IN_TIME = `within ${ANSWER_WAIT_MS / 1000} s`;
-const HAS_ROOM =
-  'there is capacity for such a task, which starts when the framework accepts an offer';
-const PASSED_OVER = `the framework did not use a fitting offer ${IN_TIME}, so other work may rescind its offers: accept the next one in time, or remove the tasks from the REQUEST`;
-const LEFT_UNUSED = `it recently declined offered capacity or did not use it ${IN_TIME}, so other work may rescind offers up to that size: call REVIVE when there is new work`;
-const NO_TIER =
-  'tasks of lower tiers could free capacity, but the Framework has no spec.tier: set it to production to preempt them';
-const NOTHING_WAITS = 'its REQUEST lists no waiting task';
-
 /**
  * Explains, by role, why a framework gets no more offers and why its tasks wait. Returns undefined
  * if it is not connected.
@@ -63,10 +58,12 @@ export function explainFramework(
   id: FrameworkId,
 ): readonly FrameworkReasons[] | undefined {
   const roles = sources.allocation.whyNoOffers(id);
-  const [member, demand] = [sources.allocation.member(id), sources.frameworks.demands.get(id)];
+  const member = sources.allocation.member(id);
+  const demand = sources.frameworks.demands.get(id);
   if (member === undefined || demand === undefined) return roles;
   const subject = { ...sources, member, demand };
-  const [requested, assumed] = [requestedLines(demand), assumedLines(subject)];
+  const requested = requestedLines(demand);
+  const assumed = assumedLines(subject);
   const explained = new Set([...requested, ...assumed.values()].slice(0, MAX_EXPLAINED));
   const byRole = Map.groupBy(requested, ({ need }) => need.role);
   const wanted = new Set(member.roles);
@@ -74,25 +71,22 @@ export function explainFramework(
   return roles?.map((reasons) => {
     const role = rolePath(reasons.role);
     if (!wanted.has(role)) return { ...reasons, waitingTasks: 0, waiting: [], notes: [] };
-    const [lines = [], next] = [byRole.get(role), assumed.get(role)];
-    const others = countTasks(lines.filter((line) => !explained.has(line)));
-    const notes = [
-      others > 0 && `this answer leaves out ${countOf(others, 'waiting task')} with other needs`,
-      ...(demand.hasRequested()
-        ? [lines.length === 0 && NOTHING_WAITS]
-        : describeAssumed(subject, role, next)),
-      next && explained.has(next) && `if it has such a task: ${explainLine(subject, next).summary}`,
-      describeBackOff(demand, role),
-      describeLateOffers(subject, role) ??
-        (!demand.hasRequested() && hasLeftRoomUnused(subject, role) && LEFT_UNUSED),
-    ];
+    const lines = byRole.get(role) ?? [];
+    const next = assumed.get(role);
+    const leftOut = countTasks(lines.filter((line) => !explained.has(line)));
+    const notes: FrameworkNote[] = leftOut > 0 ? [{ code: 'TasksLeftOut', count: leftOut }] : [];
+    if (!demand.hasRequested()) notes.push(...notesOnAssumption(subject, role, next));
+    else if (lines.length === 0) notes.push({ code: 'NothingRequested' });
+    if (next && explained.has(next))
+      notes.push({ code: 'AssumedTaskWaits', causes: reportOnLine(subject, next).causes });
+    notes.push(...notesOnBackOff(demand, role), ...notesOnOffers(subject, role));
     return {
       ...reasons,
       waitingTasks: countTasks(lines),
       waiting: lines
         .filter((line) => explained.has(line))
         .map((line) => explainLine(subject, line)),
-      notes: notes.filter((note) => typeof note === 'string'),
+      notes: notes.map(describeFrameworkNote),
     };
   });
 }
@@ -108,40 +102,53 @@ function assumedLines({ demand: { lines, held } }: Subject): ReadonlyMap<RolePat
 }
 
 function explainLine(subject: Subject, line: WaitingLine): RequestedTasks {
-  const { need, group, tasks, sinceMs } = line;
-  const { fits: hasRoom, summary, heldBack } = reportOn(subject, line);
-  const causes = [
-    summary,
-    ...(hasRoom ? [] : describeRestraints(subject, line)),
-    subject.demand.historyOf(need.role).isPassedOver(need) && PASSED_OVER,
-  ];
+  const { group, tasks, sinceMs } = line;
+  const { causes, heldBack } = reportOnLine(subject, line);
   return {
     tasks: tasks.length,
-    needs: describeNeeds(line),
+    needs: describeNeeds(needsOf(line)),
     resources: formatResources(group.resources),
     revocable: formatResources(group.revocable),
     since: isoTime(sinceMs),
-    summary: causes.filter(Boolean).join('; '),
+    summary: describeWait(causes, 'framework'),
+    causes: storeCauses(causes),
     heldBack,
   };
 }
 
-/** Says what keeps Mezzo from making room that it would make for a job. */
-function describeRestraints(subject: Subject, line: WaitingLine) {
-  if (line.group.offer?.isGuess) return [];
-  return [describePace(subject, line), wouldPreemptByTier(subject, line.group) && NO_TIER];
+const needsOf = ({ need: { agent, template }, group }: WaitingLine): TaskNeeds => ({
+  resources: group.resources,
+  revocable: group.revocable,
+  template,
+  agent,
+});
+
+/** Adds the causes that only a framework can have to the report that a job would get. */
+function reportOnLine(subject: Subject, line: WaitingLine): PendingReport {
+  const { need, group } = line;
+  const report = reportAsForJob(subject, line);
+  const causes: WaitCause[] = report.fits ? [{ code: 'AwaitsOffer' }] : [...report.causes];
+  if (!report.fits && !group.offer?.isGuess) {
+    if (awaitsNextBatch(subject, line))
+      causes.push({ code: 'FreedInBatches', count: subject.demand.held.maxOpen });
+    if (wouldPreemptByTier(subject, group)) causes.push({ code: 'FrameworkHasNoTier' });
+  }
+  if (subject.demand.historyOf(need.role).isPassedOver(need))
+    causes.push({ code: 'OfferPassedOver', answerMs: ANSWER_WAIT_MS });
+  return { ...report, causes };
 }
 
 /** Returns the report that a job with these tasks would get. */
-function reportOn(subject: Subject, { group, tasks, sinceMs }: WaitingLine): PendingReport {
+function reportAsForJob(subject: Subject, { group, tasks, sinceMs }: WaitingLine): PendingReport {
   const { world, frameworks, demand, preemption } = subject;
   const role = gatherRoles(world).get(group.role);
   const fault = tierFault(role, group.tier, 'tier')?.message ?? group.neverPreempts;
-  if (fault !== undefined) return { fits: false, summary: fault, heldBack: [] };
+  if (fault !== undefined)
+    return { fits: false, causes: [{ code: 'Fault', message: fault }], heldBack: [] };
   const { preemptions = [], gathering } = frameworks.get(group.jobKey)?.records ?? {};
   const instances = new Set(tasks.map(({ instance }) => instance));
   const isOwn = ({ instance }: { readonly instance: number }) => instances.has(instance);
-  const report = explainWaiting(preemption.obstacles.refresh(), {
+  return explainWaiting(preemption.obstacles.refresh(), {
     group,
     sinceMs,
     count: tasks.length,
@@ -150,67 +157,42 @@ function reportOn(subject: Subject, { group, tasks, sinceMs }: WaitingLine): Pen
     // During a back-off the tasks count in no share, and no pass looks for their room.
     preemption: demand.historyOf(group.role).pausedUntilMs === undefined ? preemption : undefined,
   });
-  return { ...report, summary: report.fits ? HAS_ROOM : inFrameworkWords(report.summary) };
 }
-
-const describeAmounts = (amounts: Resources, prefix = ''): readonly string[] =>
-  Object.entries(formatResources(amounts)).map(([name, size]) => `${size} ${prefix}${name}`);
-
-const describeNeeds = ({ need: { agent, template }, group }: WaitingLine): string =>
-  [
-    [...describeAmounts(group.revocable, 'revocable '), ...describeAmounts(group.resources)].join(
-      ', ',
-    ),
-    template && `with template ${template}`,
-    agent && `on ${agent}`,
-  ]
-    .filter(Boolean)
-    .join(' ');
 
 /** Says what Mezzo takes a framework without a REQUEST to wait for. */
-function describeAssumed(subject: Subject, role: RolePath, line: WaitingLine | undefined) {
+function* notesOnAssumption(
+  subject: Subject,
+  role: RolePath,
+  line: WaitingLine | undefined,
+): Generator<FrameworkNote> {
   const { statedSize, historyOf } = subject.demand;
   const { backOff, lastTask } = historyOf(role);
-  if (statedSize === undefined)
-    return [
-      adviseTaskSize(lastTask),
-      hasSearched(backOff) &&
-        'it left capacity of that size unused twice, so no more is freed until it launches a task or calls REVIVE',
-    ];
-  const unused = hasSearched(backOff)
-    ? 'it left capacity of its spec.taskSize unused twice, so no more is freed until it launches a task, calls REVIVE or gets another spec.taskSize'
-    : hasLeftRoomUnused(subject, role)
-      ? 'it recently left an offer unused in which spec.taskSize fits, so Mezzo assumes no such task until that is five minutes or refuse_seconds ago'
-      : 'Mezzo assumes its next task of spec.taskSize a few seconds after its last launch';
-  return [
-    line
-      ? `it asks for offers, so Mezzo assumes that it can use a task of ${describeNeeds(line)} (spec.taskSize)`
-      : unused,
-    lastTask === undefined
-      ? backOff?.search && 'if its tasks are larger than spec.taskSize, raise that field'
-      : !fits(lastTask, statedSize) &&
-        `its last task needed ${describeAmounts(lastTask).join(', ')}, which is more than spec.taskSize: raise that field`,
-    amountOf(statedSize, 'gpus') > 0 &&
-      !subject.member.capabilities.gpu &&
-      'spec.taskSize has gpus, but it is offered none: subscribe with the capability GPU_RESOURCES',
-  ];
+  if (statedSize === undefined) {
+    yield { code: 'TaskSizeUnset', advice: adviseTaskSize(lastTask) };
+    if (hasSearched(backOff)) yield { code: 'GuessLeftUnusedTwice' };
+    return;
+  }
+  if (line) yield { code: 'TaskSizeAssumed', needs: needsOf(line) };
+  else if (hasSearched(backOff)) yield { code: 'TaskSizeLeftUnusedTwice' };
+  else if (hasLeftRoomUnused(subject, role)) yield { code: 'TaskSizeLeftUnused' };
+  else yield { code: 'TaskSizeAssumedSoon' };
+  if (lastTask === undefined && backOff?.search) yield { code: 'TaskSizeMayBeTooSmall' };
+  if (lastTask && !fits(lastTask, statedSize)) yield { code: 'TaskSizeTooSmall', lastTask };
+  if (amountOf(statedSize, 'gpus') > 0 && !subject.member.capabilities.gpu)
+    yield { code: 'NoGpuCapability' };
 }
 
-function describeBackOff(demand: FrameworkDemand, role: RolePath): string | undefined {
-  const { pausedUntilMs, backOff } = demand.historyOf(role);
-  if (pausedUntilMs === undefined) return undefined;
-  const until = isoTime(pausedUntilMs);
-  const advice = until === backOff?.until ? 'REVIVE shortens' : 'its REVIVE has shortened';
-  return `no capacity is freed for it until ${until}, because it left capacity unused: ${advice} this back-off`;
+function notesOnBackOff(demand: FrameworkDemand, role: RolePath): readonly FrameworkNote[] {
+  const { pausedUntilMs: untilMs, backOff } = demand.historyOf(role);
+  if (untilMs === undefined) return [];
+  return [{ code: 'BackingOff', untilMs, isShortened: isoTime(untilMs) !== backOff?.until }];
 }
 
-function describePace({ frameworks, demand }: Subject, { group, tasks }: WaitingLine) {
+/** True if some of the line's tasks get no preemption before the framework has launched others. */
+function awaitsNextBatch({ frameworks, demand }: Subject, { group, tasks }: WaitingLine): boolean {
   const open = frameworks.get(group.jobKey)?.records.preemptions.filter(isOpen) ?? [];
   const served = new Set(open.map(({ instance }) => instance));
-  const { maxOpen } = demand.held;
-  return open.length >= maxOpen && tasks.some(({ instance }) => !served.has(instance))
-    ? `capacity is freed for ${countOf(maxOpen, 'task')} at a time, and for more as the framework launches them`
-    : undefined;
+  return open.length >= demand.held.maxOpen && tasks.some(({ instance }) => !served.has(instance));
 }
 
 const wouldPreemptByTier = ({ preemption, demand }: Subject, group: TaskGroup): boolean =>
@@ -220,13 +202,15 @@ const wouldPreemptByTier = ({ preemption, demand }: Subject, group: TaskGroup): 
   group.neverPreempts === undefined &&
   Boolean(preemption.propose({ ...group, onlyReclaims: false }, []).plans[0]?.victims.length);
 
-function describeLateOffers({ allocation, clock, member }: Subject, role: RolePath) {
-  const { length } = [...allocation.offersOf(member.id)].filter(
+/** Says why other work may rescind the framework's offers. */
+function notesOnOffers(subject: Subject, role: RolePath): readonly FrameworkNote[] {
+  const { allocation, clock, member, demand } = subject;
+  const { length: count } = [...allocation.offersOf(member.id)].filter(
     (offer) => offer.role === role && clock.monotonicMs() - offer.issuedAtMs >= ANSWER_WAIT_MS,
   );
-  return length > 0
-    ? `other work may rescind ${countOf(length, 'offer')} that it has not answered ${IN_TIME}: accept or decline sooner`
-    : undefined;
+  if (count > 0) return [{ code: 'OffersUnanswered', count, answerMs: ANSWER_WAIT_MS }];
+  if (demand.hasRequested() || !hasLeftRoomUnused(subject, role)) return [];
+  return [{ code: 'OffersLeftUnused', answerMs: ANSWER_WAIT_MS }];
 }
 
 /** Leaves out the remainders of offers in which none of its tasks would fit. */

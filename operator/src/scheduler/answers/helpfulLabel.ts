@@ -6,9 +6,9 @@ import type { AllocatorAgent } from '../../allocator/types.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
 import { fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import { decideEntitlements } from '../../sharing/decideEntitlements.ts';
-import { describeShare } from '../../sharing/describeShare.ts';
 import { ShareBook } from '../../sharing/shareBook.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
+import { belowShare } from '../../sharing/shareCauses.ts';
 import { classOf, counted, mergeClasses } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { type ClusterSources, simulateQuota } from '../obstacles/simulate.ts';
@@ -44,7 +44,7 @@ export function helpfulLabel(
       tasks.filter(({ agent }) => usable.has(agent)).map(({ role }) => role),
     );
     const book = bookOf(books, group, { capacity: sumOf(pool.map(({ total }) => total)), tasks });
-    return describeShare(book, classOf(group, group), (role) => helpful.has(role)) !== undefined;
+    return belowShare(book, classOf(group, group), (role) => helpful.has(role)) !== undefined;
   };
   return labels.find((label) => {
     const kinds = Map.groupBy(agents, ({ id }) =>

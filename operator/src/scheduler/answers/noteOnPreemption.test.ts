@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { evenWithoutVictims, type NoPlan } from '../../placement/preemption/searchAgents.ts';
+import type { NoPlan } from '../../placement/preemption/noPlan.ts';
+import { evenWithoutVictims } from '../../placement/preemption/searchAgents.ts';
 import { noteOnPreemption, type Said } from './noteOnPreemption.ts';
 
 const FULL = { text: '1 node has too little cpus free', isLimit: false };

@@ -1,38 +1,47 @@
-import {
-  evenWithoutVictims,
-  NO_HELP,
-  type NoPlan,
-} from '../../placement/preemption/searchAgents.ts';
+import { vetoText } from '../../../../common/model/causes/veto.ts';
+import type { RefusingNodes, WaitCause } from '../../../../common/model/causes/waitCause.ts';
+import type { NoPlan } from '../../placement/preemption/noPlan.ts';
 
 /** What a pending report has said before it turns to preemption. */
 export interface Said {
-  readonly sentences: readonly string[];
-  /** True if the sentences describe a limit, and not the agents. */
+  readonly causes: readonly WaitCause[];
+  /** True if the causes are limits, and not the agents. */
   readonly isAtLimit: boolean;
   /** The result of `exceedsAllowedAgents`. */
   readonly exceedsAllowed: boolean;
 }
-
-/** Matches the amounts that follow a sentence about agents that lack resources. */
-const SHORTFALL = / \((?:nearest: |it lacks ).*/;
 
 /**
  * Says why preemption has no plan, without repeating the report. That preemption would not help is
  * worth a sentence only if it reveals a further obstacle, or if agents lack resources, because only
  * then does a reader expect an eviction. A job that no agent's taints allow gets no note.
  */
-export function noteOnPreemption(noPlan: NoPlan, said: Said): string | undefined {
-  const { kind, why, briefly, obstacles = [] } = noPlan;
+export function noteOnPreemption(noPlan: NoPlan, said: Said): readonly WaitCause[] {
+  const { kind, causes, briefly } = noPlan;
   if (briefly !== undefined) return briefly;
-  if (kind === 'blocked' || kind === 'waiting') return why;
-  if (kind === 'noAgent') return said.isAtLimit || said.exceedsAllowed ? why : undefined;
-  const named = said.sentences.map((sentence) =>
-    sentence.replace(SHORTFALL, '').replace(/^the node /, '1 node '),
+  if (kind === 'blocked' || kind === 'waiting') return causes;
+  if (kind === 'noAgent') return said.isAtLimit || said.exceedsAllowed ? causes : [];
+  const obstacles = causes.flatMap((cause) =>
+    cause.code === 'ObstaclesRemain' ? cause.obstacles : [],
   );
-  const further = obstacles.filter(({ text, isLimit }) =>
-    isLimit ? !said.isAtLimit : !named.includes(text),
-  );
-  if (further.length > 0) return evenWithoutVictims(further);
-  if (!said.sentences.some((sentence) => SHORTFALL.test(sentence))) return undefined;
-  return obstacles.length === 0 ? why : `${NO_HELP}: too little capacity would come free`;
+  const further = obstacles.filter((obstacle) => !isNamed(obstacle, said));
+  if (further.length > 0) return [{ code: 'ObstaclesRemain', obstacles: further }];
+  if (!said.causes.some(lacksResources)) return [];
+  return obstacles.length === 0 ? causes : [{ code: 'TooLittleWouldComeFree' }];
 }
+
+/** Whether the report already names an obstacle that remains without the victims. */
+function isNamed({ veto, count, limit, maxVictims }: RefusingNodes, said: Said): boolean {
+  if (veto.code === 'RoleLimit' || veto.code === 'TierLimit') return said.isAtLimit;
+  if (limit !== undefined || maxVictims !== undefined) return false;
+  return said.causes.some(
+    (cause) =>
+      (cause.code === 'NodesRefuse' || cause.code === 'OwnNodeRefuses') &&
+      vetoText(cause.veto) === vetoText(veto) &&
+      count === (cause.code === 'NodesRefuse' ? cause.count : 1),
+  );
+}
+
+const lacksResources = (cause: WaitCause): boolean =>
+  (cause.code === 'NodesRefuse' && cause.nearest !== undefined) ||
+  (cause.code === 'OwnNodeRefuses' && cause.lacks !== undefined);

@@ -22,6 +22,7 @@
  * Step 3 stops nothing: it only names the tasks whose successors should preempt. Once the victims
  * have ended, the job asks again with `served`, and step 2 finds the room.
  */
+import { describeWait } from '../../../../common/explain/waits/describeWait.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { lazy } from '../../../../common/model/memo.ts';
@@ -126,7 +127,7 @@ function askPreemption(sources: UpdateSources, request: UpdateRequest): Proposed
   const role = gatherRoles(world).get(group.role);
   const forbidden = whyNotPreempting(role, { sinceMs, nowMs });
   if (forbidden === undefined || !proposed?.plans.size) return proposed ?? NO_VICTIMS;
-  return { ...NO_VICTIMS, whyNotMore: forbidden };
+  return { ...NO_VICTIMS, whyNotMore: describeWait([forbidden]) };
 }
 
 /** The two templates with which a stopped instance could restart. */

@@ -1,10 +1,11 @@
 import type { LENDING_FAULTS } from '../../../../common/model/agentMessages.ts';
+import type { WaitCauseOf } from '../../../../common/model/causes/waitCause.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { World } from '../../runtime/world.ts';
 
 interface Refusal {
-  readonly message: string;
+  readonly cause: WaitCauseOf<'NoNodeLends'>;
   /** True if the cause is that node agents do not report. */
   readonly isUnreported: boolean;
 }
@@ -26,13 +27,10 @@ const refusalsOf = memoize((agents: readonly AgentObject[]): readonly Refusal[] 
   const [alike = []] = [...Map.groupBy(refusing, ({ reason }) => reason).values()].sort(
     (left, right) => right.length - left.length,
   );
-  return alike.slice(0, 1).map(({ node, reason, message }) => {
-    const others = alike.length > 1 ? ` and ${alike.length - 1} more` : '';
-    return {
-      message: `no node offers idle CPU: on ${node}${others}, ${message}`,
-      isUnreported: UNREPORTED.includes(reason),
-    };
-  });
+  return alike.slice(0, 1).map(({ node, reason, message }) => ({
+    cause: { code: 'NoNodeLends', nodes: [node], count: alike.length, message },
+    isUnreported: UNREPORTED.includes(reason),
+  }));
 });
 
 /** Returns the most common cause in the condition `Lending` of the Agents; undefined if a node lends. */

@@ -1,19 +1,10 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
-import { BEHIND_FRONT } from '../../../../common/model/queuePosition.ts';
 import type { PendingReport } from '../../placement/decidePendingReport.ts';
 import { type Backlog, type Backlogs, FRONT, headOf } from '../queue/backlogs.ts';
 import type { Workloads } from '../workload.ts';
 import type { Obstacles } from './obstacles.ts';
 import { OBSTACLES, type Obstacle } from './obstacleTable.ts';
-
-const AWAITED = {
-  agents: 'a node that suits them',
-  limit: 'quota under a limit',
-  room: 'free capacity',
-  rule: 'a node where they conflict with no other Pod',
-  guarantee: 'capacity that the quotas let them use',
-} as const satisfies Record<Obstacle, string>;
 
 /** A reason names an obstacle for this long after the head of the backlog last met it. */
 const LASTS_MS = 300_000;
@@ -47,11 +38,11 @@ export class BacklogReasons {
       obstacles.refresh();
       this.#examine(backlog);
     }
-    const awaited = OBSTACLES.flatMap((obstacle) => (met.has(obstacle) ? AWAITED[obstacle] : []));
+    const awaited = OBSTACLES.filter((obstacle) => met.has(obstacle));
     if (awaited.length === 0) return undefined;
     obstacles.forget(jobKey);
-    const summary = `at least ${FRONT} ${BEHIND_FRONT}, and wait for ${awaited.join(', or for ')}; the oldest of them has the details`;
-    return { fits: false, summary, heldBack: [], isLasting: true };
+    const causes = [{ code: 'BehindBacklog', count: FRONT, awaited }] as const;
+    return { fits: false, causes, heldBack: [], isLasting: true };
   }
 
   /** Asks the workloads whose reason has changed for a report. Assumes: the obstacles are refreshed. */

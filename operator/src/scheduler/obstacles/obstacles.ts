@@ -6,11 +6,9 @@ import { triggerOnChanges } from '../../capacity/changes.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { holdsIn, quotaLedgerAt } from '../../placement/clusterFigures.ts';
-import {
-  type AgentCount,
-  countAgents,
-  reportIntervalMs,
-} from '../../placement/decidePendingReport.ts';
+import type { AgentCount } from '../../placement/countAgents.ts';
+import { countAgents } from '../../placement/countAgents.ts';
+import { reportIntervalMs } from '../../placement/decidePendingReport.ts';
 import { CachedCluster } from '../../placement/gather/seenCluster.ts';
 import { groupPlacement } from '../../placement/groupPlacement.ts';
 import type { TaskIndex } from '../../placement/preemption/taskIndex.ts';

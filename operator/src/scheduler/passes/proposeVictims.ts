@@ -1,3 +1,4 @@
+import { describeWait } from '../../../../common/explain/waits/describeWait.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { memoize } from '../../../../common/model/memo.ts';
@@ -21,6 +22,7 @@ import { successorIn, type Workload } from '../workload.ts';
 import { splitAccumulations } from './accumulation/splitAccumulations.ts';
 import { commitPlan } from './commitPlan.ts';
 import type { GatheredState } from './gatherPreemption.ts';
+import { evictionRefused } from './outcome.ts';
 import type { Pass } from './pass.ts';
 import type { PlannedTask } from './plan.ts';
 import { MAX_GROUP_VISITS, openLimits } from './planRoom.ts';
@@ -78,7 +80,8 @@ export function proposeVictims(
   const cause = victims.map((task) => refusedEvictions.lastCause(task)).find(Boolean);
   // A plan includes a Pod whose eviction has just been refused if its gang is evicted as a whole.
   const mustWait = pause !== undefined || victims.some(({ pod }) => state.budgets.refusalOf(pod));
-  const why = pause ?? (cause && `preemption is blocked ${cause}`);
+  const obstacle = pause ?? (cause ? evictionRefused(cause) : undefined);
+  const why = obstacle && describeWait([obstacle]);
   return { ...(mustWait ? NO_VICTIMS : { plans, ending, yielding }), whyNotMore: why };
 }
 
@@ -178,7 +181,8 @@ const inForecast = ({ forecast }: GatheredState, tasks: readonly TaskView[]): re
 function whyNotMore(state: GatheredState, failures: readonly Failure[]): string | undefined {
   const blocked = failures.find(({ noPlan }) => noPlan?.kind === 'blocked');
   const changesAtMs = Math.min(...failures.map((decision) => decision.changesAtMs));
-  if (blocked !== undefined || !Number.isFinite(changesAtMs)) return blocked?.noPlan?.why;
+  if (blocked !== undefined || !Number.isFinite(changesAtMs))
+    return blocked?.noPlan && describeWait(blocked.noPlan.causes);
   if (!wouldFitLater(state, failures)) return undefined;
   return `further tasks of other roles cannot be reclaimed before ${isoTime(changesAtMs)}`;
 }

@@ -2,7 +2,6 @@ import { partMinimumOf } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { Pool } from '../../../../common/model/pools.ts';
 import { times } from '../../../../common/model/resources.ts';
-import { isoTime } from '../../../../common/model/timestamps.ts';
 import { consumptionIn, limitExcesses } from '../../allocator/quotaCheck.ts';
 import type { RoleConsumption } from '../../allocator/types.ts';
 import { canUseNewNode } from '../../placement/nodeTerms.ts';
@@ -85,10 +84,3 @@ export const fallbackMsOf = (step: readonly Pool[]): number =>
   Math.max(0, ...step.map(({ fallbackMs }) => fallbackMs));
 
 const namesOf = (pools: readonly Pool[]): readonly string[] => pools.map(({ name }) => name);
-
-const MAX_NAMED = 3;
-
-export function describePoolWait({ awaited, untilMs }: PoolWait): string {
-  const more = awaited.length > MAX_NAMED ? ` or ${awaited.length - MAX_NAMED} more` : '';
-  return `it waits for pool ${awaited.slice(0, MAX_NAMED).join(' or ')}${more} until ${isoTime(untilMs)} (fallbackSeconds) before it may use a later pool`;
-}

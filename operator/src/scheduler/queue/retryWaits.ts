@@ -12,13 +12,15 @@
  * last try. If A is full when the back-off ends, the retry would have preempted anyway, and does so on B.
  */
 
+import { causesOf, type StoredWait } from '../../../../common/explain/storedPhrases.ts';
+import { findCause } from '../../../../common/model/causes/storedWaitCause.ts';
+import type { WaitCause } from '../../../../common/model/causes/waitCause.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { fits, subtract } from '../../../../common/model/resources.ts';
-import { isoTime } from '../../../../common/model/timestamps.ts';
 import { consumptionIn, limitExcesses } from '../../allocator/quotaCheck.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import { MEMORY_MS } from '../../capacity/failureBook.ts';
@@ -214,13 +216,14 @@ export function withRetryWait(group: TaskGroup, wait: RetryWait | undefined): Ta
   }));
 }
 
-/** A new leader finds the state `passedRoom` by these words in a status, so they must not change. */
-const PASSED_ROOM = ', and evicts nothing meanwhile';
+export const retryWaitCause = ({ untilMs, state }: RetryWait): WaitCause => ({
+  code: 'RetryAvoidsNodes',
+  untilMs,
+  evictsNothing: state === 'passedRoom',
+});
 
+/** A new leader finds the state `passedRoom` in the stored cause of the wait. */
 export function showsPassedRoom(workload: { readonly object: object } | undefined): boolean {
-  const { status } = (workload?.object ?? {}) as { status?: { pending?: { summary: string } } };
-  return status?.pending?.summary.includes(PASSED_ROOM) === true;
+  const { status } = (workload?.object ?? {}) as { status?: { pending?: StoredWait } };
+  return findCause(causesOf(status?.pending), 'RetryAvoidsNodes')?.evictsNothing === true;
 }
-
-export const describeRetryWait = ({ untilMs, state }: RetryWait): string =>
-  `the retry waits for a node without repeated failures of this or other jobs, until ${isoTime(untilMs)} at the latest${state === 'passedRoom' ? PASSED_ROOM : ''}; to start sooner, free capacity on another node, or create the job again`;

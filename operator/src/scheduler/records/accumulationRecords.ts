@@ -1,11 +1,12 @@
+import type { WaitCause } from '../../../../common/model/causes/waitCause.ts';
 import { stableJson } from '../../../../common/model/hash.ts';
 import { type AgentId, agentId } from '../../../../common/model/ids.ts';
 import { decodeIndexRanges, encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { equal } from '../../../../common/model/resources.ts';
+import { parseTime } from '../../../../common/model/timestamps.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
-import { shortList } from '../../capacity/rolePermissions.ts';
 import type { StoredAccumulation } from '../workload.ts';
 
 /** The agent on which room is accumulated for one instance. */
@@ -53,16 +54,10 @@ export function recordPlaces(
   return { places: encodePlaces(places), resources: formatResources(usual) };
 }
 
-const MAX_NAMED_AGENTS = 3;
-
-/** Describes the accumulated room, for pending reports and events. */
-export function describeAccumulation({ phase, places, startsBy }: StoredAccumulation): string {
-  const all = [...new Set(places.map(({ agent }) => agent))];
-  const agents = shortList(all, MAX_NAMED_AGENTS) + (all.length > MAX_NAMED_AGENTS ? ' nodes' : '');
-  if (phase === 'Starting') return `capacity for the gang is reserved on ${agents}`;
-  const when =
-    startsBy === undefined
-      ? ''
-      : `, for a start by ${startsBy} at the latest unless more important work takes it`;
-  return `capacity is being reserved on ${agents} as other tasks end${when}`;
+/** Sums up the accumulated room, for pending reports and events. */
+export function accumulationCause({ phase, places, startsBy }: StoredAccumulation): WaitCause {
+  const nodes = [...new Set(places.map(({ agent }) => agent))];
+  if (phase === 'Starting') return { code: 'ReservedForGang', nodes };
+  const untilMs = startsBy === undefined ? undefined : parseTime(startsBy);
+  return { code: 'ReservingCapacity', nodes, untilMs };
 }

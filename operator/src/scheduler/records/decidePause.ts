@@ -1,6 +1,6 @@
 import { isStuckVictimMessage } from '../../../../common/explain/storedPhrases.ts';
 import { backOffMs } from '../../../../common/model/backOff.ts';
-import { isoTime } from '../../../../common/model/timestamps.ts';
+import type { WaitCause } from '../../../../common/model/causes/waitCause.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { Preemption } from '../workload.ts';
 
@@ -25,7 +25,7 @@ export const podNameOf = ({ id }: Preemption): string => id.slice(0, id.lastInde
  * Returns why a workload must not preempt now, or undefined if it may. A workload pauses if its
  * preemptions keep being abandoned, because each further attempt might stop tasks for nothing.
  */
-export function decidePause(records: readonly Preemption[], nowMs: number): string | undefined {
+export function decidePause(records: readonly Preemption[], nowMs: number): WaitCause | undefined {
   const last = records.findLast(({ moves }) => moves === undefined);
   if (last?.phase !== 'Abandoned' || attemptOf(last) < FREE_ATTEMPTS) return undefined;
   if (last.reason === BLOCKED) return undefined;
@@ -35,5 +35,5 @@ export function decidePause(records: readonly Preemption[], nowMs: number): stri
     (timeOf(last.finishedAt) ?? 0) + backOffMs(PAUSE, attemptOf(last) - FREE_ATTEMPTS + 1);
   return nowMs >= untilMs
     ? undefined
-    : `preemption pauses until ${isoTime(untilMs)} after ${attemptOf(last)} attempts; the last one ended because ${last.message}`;
+    : { code: 'PreemptionPaused', untilMs, count: attemptOf(last), lastEnd: last.message };
 }

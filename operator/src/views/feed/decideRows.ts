@@ -146,6 +146,7 @@ export const serviceJobRow = (
   paused: spec.update?.paused === true,
   waitingSince: timeOf(status?.pending?.since),
   why: status?.pending?.summary,
+  causes: status?.pending?.causes,
   ...graphCells({ metadata, spec, status }),
 });
 
@@ -201,6 +202,7 @@ export const adhocJobRow = (
   counts: status?.counts,
   waitingSince: isAtParallelism(spec, status) ? undefined : timeOf(status?.pending?.since),
   why: status?.pending?.summary,
+  causes: status?.pending?.causes,
   result: status?.result,
   stopped: mainCondition({ status })?.reason === STOPPED || undefined,
   problems: problemsCell(problemsIn('AdhocJob', status?.conditions)),

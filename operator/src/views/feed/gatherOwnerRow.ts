@@ -11,7 +11,7 @@ import { hasNode } from '../../tasks/agentOfPod.ts';
 import { STUCK_REASONS } from '../../tasks/rules/podState.ts';
 import { isAdmittedGuest } from '../../tasks/shownJob.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import { type GatedGuest, gatedGuests, whyGated } from '../gatedGuests.ts';
+import { firstWithReason, type GatedGuest, gatedGuests } from '../gatedGuests.ts';
 import { MAX_MESSAGE_LENGTH } from './decideRows.ts';
 import { problemsCell } from './problemCells.ts';
 
@@ -38,6 +38,7 @@ export function gatherOwnerRow(world: Sources, key: string): OwnerRow | undefine
   const gated = gatedGuests(world, pods);
   const sets = setsOf(world, parseJobKey(key).namespace, [...gated, ...pods]);
   const sinceMs = gated.reduce((first, pod) => Math.min(first, pod.sinceMs ?? first), Infinity);
+  const explained = firstWithReason(gated);
   const ofSets = sets.flatMap(({ status }) => problemsIn('PodSet', status?.conditions));
   const faults = ofSets.filter(({ name }) => name !== 'Warning');
   return {
@@ -49,7 +50,8 @@ export function gatherOwnerRow(world: Sources, key: string): OwnerRow | undefine
     paused: false,
     counts: countsOf(pods),
     waitingSince: Number.isFinite(sinceMs) ? sinceMs : undefined,
-    why: whyGated(gated),
+    why: explained?.why,
+    causes: explained?.causes,
     problems: problemsCell([
       ...(faults.length > 0 ? faults.slice(0, 1) : podProblems(pods)),
       ...ofSets.filter(({ name }) => name === 'Warning').slice(0, 1),

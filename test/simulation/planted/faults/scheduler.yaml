@@ -85,8 +85,8 @@
 - name: reportBlamesTheRole
   bug: a pending report says that a role may not preempt although it may
   file: scheduler/mayPreempt.ts
-  text: "if (fromMs === undefined)\n"
-  replacement: "if (fromMs !== undefined)\n"
+  text: "if (fromMs === undefined) return cause;"
+  replacement: "if (fromMs !== undefined) return cause;"
   scenario: untidy
   caughtBy: reason
 

@@ -1,3 +1,5 @@
+import { describeRefusal } from '../../../../../common/explain/vetoes.ts';
+import type { Veto } from '../../../../../common/model/causes/veto.ts';
 import { errorMessage } from '../../../../../common/model/errorMessage.ts';
 import { taintText, untolerated } from '../../../../../common/model/taints.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
@@ -9,7 +11,6 @@ import { constraintVeto } from '../../../placement/fitChecks.ts';
 import { CachedCluster } from '../../../placement/gather/seenCluster.ts';
 import { readPlacement } from '../../../placement/podRules/placementOf.ts';
 import { PlacementRules } from '../../../placement/podRules/placementRules.ts';
-import { sentenceAbout, sentenceOf, type Veto } from '../../../placement/vetoes.ts';
 import { agentOfPod } from '../../../tasks/agentOfPod.ts';
 import type { ClaimsVerdict } from '../../../workloads/claims/decideClaims.ts';
 import { readClaims } from '../../../workloads/claims/gatherClaims.ts';
@@ -102,5 +103,4 @@ export class TemplateFit {
   }
 }
 
-const describe = (node: string, veto: Veto): string =>
-  `${node} ${sentenceAbout(veto, sentenceOf(veto))}`;
+const describe = (node: string, veto: Veto): string => `${node} ${describeRefusal({ veto })}`;

@@ -1,10 +1,11 @@
+import { shortList } from '../../../../../common/explain/phrases.ts';
 import { rolePath } from '../../../../../common/model/ids.ts';
 import { STALLED } from '../../../../../common/model/progress.ts';
 import type { Reason } from '../../../../../common/model/reason.ts';
 import { PARAMETERS_NAME } from '../../../../../common/model/stages/names.ts';
 import { referencesIn } from '../../../../../common/model/stages/references.ts';
 import type { ServiceJobObject } from '../../../../../common/schema/mezzoKinds.ts';
-import { namespaceFault, shortList } from '../../../capacity/rolePermissions.ts';
+import { namespaceFault } from '../../../capacity/rolePermissions.ts';
 import { isAlias, isOwnedBy, nameOf, type StageFacts } from './facts.ts';
 import { expiryMs, MAX_BASES, mergedParameters } from './lineage.ts';
 

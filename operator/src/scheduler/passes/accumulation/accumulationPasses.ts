@@ -1,3 +1,4 @@
+import { describeWait } from '../../../../../common/explain/waits/describeWait.ts';
 import { equalJson } from '../../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../../common/model/ids.ts';
 import { lazy } from '../../../../../common/model/memo.ts';
@@ -14,7 +15,7 @@ import { isOfFramework } from '../../../tasks/jobOfPod.ts';
 import { START_MARGIN_MS } from '../../goneByMs.ts';
 import { FixedTasks } from '../../obstacles/fixedTasks.ts';
 import { ACCUMULATE_AFTER_MS } from '../../queue/nextInLine.ts';
-import { describeAccumulation, recordPlaces } from '../../records/accumulationRecords.ts';
+import { accumulationCause, recordPlaces } from '../../records/accumulationRecords.ts';
 import { abandon } from '../../records/preemptionRecords.ts';
 import type { PreemptionRecords, StoredAccumulation, Workload } from '../../workload.ts';
 import { type Contender, withPassedUsers } from '../decideSearchOrder.ts';
@@ -404,7 +405,12 @@ export class AccumulationPasses {
       await holds.accumulated.save(workloads.get(other.key) ?? other, { gathering: undefined });
     const workload = workloads.get(group.jobKey) ?? asked;
     await holds.accumulated.save(workload, { gathering, ...(burst && { burst }) });
-    recorder.event(workload.object, 'Normal', 'GatheringRoom', describeAccumulation(gathering));
+    recorder.event(
+      workload.object,
+      'Normal',
+      'GatheringRoom',
+      describeWait([accumulationCause(gathering)]),
+    );
   }
 }
 

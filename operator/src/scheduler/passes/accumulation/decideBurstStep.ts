@@ -1,3 +1,5 @@
+import { describeWait } from '../../../../../common/explain/waits/describeWait.ts';
+import type { WaitCause } from '../../../../../common/model/causes/waitCause.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
 import type { Burst } from '../../../../../common/schema/crd/accumulation.ts';
 import { PHASE, roleAt } from '../../../sharing/decideBurst.ts';
@@ -31,7 +33,8 @@ export type BurstWork = Omit<Burst, 'phase' | 'since' | 'until' | 'follows'>;
 export function startBurst(work: BurstWork, nowMs: number, lengthMs: number): BurstStep {
   const until = isoTime(nowMs + lengthMs);
   const burst = { ...work, phase: 'Running', since: isoTime(nowMs), until } as const;
-  return { records: { burst }, event: { reason: 'BurstStarted', note: describeBurst(burst) } };
+  const note = describeWait([ownBurstCause(burst)]);
+  return { records: { burst }, event: { reason: 'BurstStarted', note } };
 }
 
 /** Moves a burst on to its next phase, or ends it. Returns undefined if it stays as it is. */
@@ -71,13 +74,11 @@ export function decideBurstStep(
 export const describeTaker = (role: string): string =>
   `role ${role}, which was not ahead, took its capacity`;
 
-/** Describes a workload's own burst, for pending reports and events. */
-export function describeBurst({ phase, role, until, follows }: Burst): string {
-  const has = `the work is larger than the share of role ${role}, and has a burst`;
-  const does = phase === 'Running' ? 'keeps its' : 'reserves';
-  return follows === undefined
-    ? `${has}: until ${until} it ${does} capacity against the fair shares of the roles that were ahead`
-    : `${has} if the role's present one leaves it the capacity before ${until}`;
+/** Sums up a workload's own burst, for pending reports and events. */
+export function ownBurstCause({ phase, role, until, follows }: Burst): WaitCause {
+  const ownState = phase === 'Running' ? 'running' : 'reserving';
+  const state = follows === undefined ? ownState : 'next';
+  return { code: 'OwnBurst', role, state, untilMs: parseTime(until) };
 }
 
 /** Accumulated room is idle. So a branch pauses three times as long as it has accumulated. */

@@ -1,3 +1,5 @@
+import { describeRefusal } from '../../../../../common/explain/vetoes.ts';
+import type { MoveHindrance } from '../../../../../common/model/causes/waitCause.ts';
 import type { AgentId } from '../../../../../common/model/ids.ts';
 import { entryOf } from '../../../../../common/model/memo.ts';
 import { poolOf } from '../../../../../common/model/pools.ts';
@@ -17,7 +19,6 @@ import { sortAgents } from '../../../placement/preemption/damage.ts';
 import type { Forecast } from '../../../placement/preemption/forecast.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
 import type { Mobility } from '../../workload.ts';
-import type { Hindrance } from './hindrances.ts';
 
 /** A running task that may move now. */
 export interface Mover extends Mobility {
@@ -59,7 +60,7 @@ export function decideDestination(
   mover: Mover,
   closed: ReadonlySet<AgentId>,
   { earlier, later, isInTheWayOn }: OtherMovers,
-): AllocatorAgent | Hindrance {
+): AllocatorAgent | MoveHindrance {
   const { task, group } = mover;
   const from = forecast.agents.get(task.agent);
   const key = group.gang?.topologyKey;
@@ -96,9 +97,9 @@ export function decideDestination(
   ];
   forecast.visits += agents.length;
   const ranked = sortAgents(agents.filter(isCandidate), rankOf);
-  let closest: Hindrance = { kind: 'noPlace', detail: task.key };
+  let closest: MoveHindrance = { kind: 'noPlace', detail: task.key };
   const best = ranked.find((agent) => {
-    const hindrance: Hindrance | undefined =
+    const hindrance: MoveHindrance | undefined =
       hindranceOn(forecast, mover, agent, later) ??
       (wasSpread && getsAll(agent) ? { kind: 'oneAgent', detail: task.key } : undefined);
     if (hindrance && closest.kind === 'noPlace') closest = hindrance;
@@ -117,7 +118,7 @@ function hindranceOn(
   { task, group, order }: Mover,
   agent: AllocatorAgent,
   later: readonly Mover[],
-): Hindrance | undefined {
+): MoveHindrance | undefined {
   const startsFirst = order === 'StartFirst';
   const inTheEnd = obstacleOn(forecast, group, agent);
   const siblings = later.flatMap((other) =>
@@ -128,7 +129,7 @@ function hindranceOn(
   const obstacle = inTheEnd ?? obstacleOn(forecast, group, agent);
   for (const _other of running) forecast.undo();
   if (obstacle?.limitOf !== undefined)
-    return { kind: 'limit', detail: `${task.key} ${obstacle.sentence[0]}` };
+    return { kind: 'limit', detail: `${task.key} ${describeRefusal(obstacle)}` };
   const waits = obstacle !== undefined || (startsFirst && forecast.awaitsQuota(agent, group));
   return waits ? { kind: 'noPlace', detail: task.key } : undefined;
 }

@@ -1,4 +1,4 @@
-import { isoTime } from '../../../../../common/model/timestamps.ts';
+import type { WaitCause } from '../../../../../common/model/causes/waitCause.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
 import type { Preemption } from '../../workload.ts';
 
@@ -11,7 +11,7 @@ const REMEMBERED_MS = 3_600_000;
 
 export interface MovePause {
   /** Set while no task moves for the workload. */
-  readonly why?: string | undefined;
+  readonly why?: WaitCause | undefined;
   /** The workloads whose replacements have failed. */
   readonly spared: readonly string[];
   /** The uids of the Pods in abandoned moves. One that still runs has not moved, and may move now. */
@@ -35,9 +35,5 @@ export function decideMovePause(records: readonly Preemption[], nowMs: number): 
   const limiting = failed[MAX_ATTEMPTS - 1];
   const untilMs = Math.max(endOf(last) + PAUSE_MS, limiting ? endOf(limiting) + REMEMBERED_MS : 0);
   if (nowMs >= untilMs) return { spared, tried };
-  return {
-    spared,
-    tried,
-    why: `moves pause until ${isoTime(untilMs)}; the last one ended because ${last.message}`,
-  };
+  return { spared, tried, why: { code: 'MovesPaused', untilMs, lastEnd: last.message } };
 }

@@ -1,8 +1,10 @@
+import type { MoveHindrance } from '../../../../../common/model/causes/waitCause.ts';
+import { MOVE_HINDRANCES, type WaitCause } from '../../../../../common/model/causes/waitCause.ts';
 import type { AgentId } from '../../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { poolOf } from '../../../../../common/model/pools.ts';
 import { amountOf, sumOf } from '../../../../../common/model/resources.ts';
-import { MAX_MOVED_PER_INSTANCE } from '../../../../../common/schema/crd/moves.ts';
+import { MAX_MOVED, MAX_MOVED_PER_INSTANCE } from '../../../../../common/schema/crd/moves.ts';
 import type { AllocatorAgent } from '../../../allocator/types.ts';
 import { stepRank } from '../../../placement/poolSteps.ts';
 import { obstacleOn } from '../../../placement/preemption/agentObstacle.ts';
@@ -21,7 +23,6 @@ import {
   type Mover,
   mayFitElsewhere,
 } from './decideDestination.ts';
-import { describeHindrances, type Hindrance, MAX_MOVED } from './hindrances.ts';
 
 /** Once the search has found moves for an instance, it compares at most this many further agents. */
 const MAX_AGENTS_COMPARED = 16;
@@ -56,7 +57,7 @@ export interface MoveDecision {
   /** The plans of the first instances, in the order of `groups`. Empty if no task would move. */
   readonly plans: readonly MovePlan[];
   /** Unset if there are plans, or if the instances do not wait because of other tasks. */
-  readonly why?: string | undefined;
+  readonly why?: WaitCause | undefined;
 }
 
 /**
@@ -75,7 +76,7 @@ export function decideMoves(state: PreemptionState, question: MoveQuestion): Mov
     .flatMap((domain) => search.planIn(domain) ?? [])
     .sort((left, right) => compareDamage(left.damage, right.damage));
   for (const group of groups) forecast.forget(group);
-  if (best === undefined) return { plans: [], why: describeHindrances(search.met) };
+  if (best === undefined) return { plans: [], why: closestHindrance(search.met) };
   return { plans: best.plans.some(({ moves }) => moves.length > 0) ? best.plans : [] };
 }
 
@@ -104,7 +105,7 @@ class MoveSearch {
   readonly #question: MoveQuestion;
   readonly #maxVisits: number;
   readonly #mayFitElsewhere: (mover: Mover) => boolean;
-  readonly met: Hindrance[] = [];
+  readonly met: MoveHindrance[] = [];
   /** The plans in the present domain, which the forecast includes. */
   #plans: MovePlan[] = [];
 
@@ -220,7 +221,7 @@ class MoveSearch {
     return isFree ? undefined : budgets.limitOf(task.pod);
   };
 
-  #excessOf(tasks: readonly TaskView[]): Hindrance | undefined {
+  #excessOf(tasks: readonly TaskView[]): MoveHindrance | undefined {
     const all = [...this.#moves.map(({ task }) => task), ...tasks];
     if (tasks.length > MAX_MOVED_PER_INSTANCE || all.length > MAX_MOVED) return { kind: 'tooMany' };
     const limits = { limitOf: this.#limitOf };
@@ -255,7 +256,7 @@ class MoveSearch {
     return tasks.flatMap(({ task }) => this.#question.moverOf(task) ?? []);
   }
 
-  #hindranceOf(task: TaskView, group: TaskGroup, isPlaceless = false): Hindrance | undefined {
+  #hindranceOf(task: TaskView, group: TaskGroup, isPlaceless = false): MoveHindrance | undefined {
     const { forecast, budgets } = this.#state;
     const mover = this.#question.moverOf(task);
     if (!mover || forecast.anchors?.has(task, group)) {
@@ -313,4 +314,12 @@ class MoveSearch {
     for (const { task } of movers) forecast.toggle(task);
     return { moves: helps ? moves : undefined, stuck };
   }
+}
+
+/** Returns the hindrance of the attempt that came closest to a move. */
+function closestHindrance(met: readonly MoveHindrance[]): WaitCause | undefined {
+  const hindrance = MOVE_HINDRANCES.flatMap(
+    (kind) => met.find((each) => each.kind === kind) ?? [],
+  ).at(-1);
+  return hindrance && { code: 'NoMoveHelps', hindrance };
 }

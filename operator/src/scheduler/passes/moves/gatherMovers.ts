@@ -2,7 +2,7 @@ import { GUEST_SETTING } from '../../../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../../../common/model/memo.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
-import { MAX_RECENT_MOVES } from '../../../../../common/schema/crd/moves.ts';
+import { MAX_MOVED, MAX_RECENT_MOVES } from '../../../../../common/schema/crd/moves.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../../../capacity/ledger.ts';
 import type { World } from '../../../runtime/world.ts';
@@ -20,7 +20,6 @@ import type { PlanTools } from '../planTools.ts';
 import type { Mover } from './decideDestination.ts';
 import type { MovePause } from './decideMovePause.ts';
 import type { MoveQuestion } from './decideMoves.ts';
-import { MAX_MOVED } from './hindrances.ts';
 
 /** A task moves at most once in this time. */
 export const REST_MS = 3_600_000;
@@ -135,7 +134,8 @@ export function gatherMovers(
   const read = memoize((task: TaskView): { readonly mover?: Mover; readonly why?: string } => {
     const workload = workloads.get(task.jobKey ?? '');
     if (workload === undefined) return { why: 'may not move' };
-    if (workload.key === waiting.jobKey) return { why: 'may not move for its own job' };
+    if (workload.key === waiting.jobKey)
+      return { why: `may not move for its own ${waiting.offer ? 'framework' : 'job'}` };
     const mover = moverOf(workload, task, claims);
     if (mover === undefined) {
       const setting = task.pod.guest ? GUEST_SETTING.movable : 'spec.movable';

@@ -1,3 +1,5 @@
+import type { WaitCause } from '../../../../../common/model/causes/waitCause.ts';
+import { equalJson } from '../../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../../common/model/ids.ts';
 import type { TaskGroup, Tier } from '../../../../../common/model/job.ts';
 import { lazy } from '../../../../../common/model/memo.ts';
@@ -47,7 +49,7 @@ interface Search {
   readonly version: number;
   readonly atMs: number;
   readonly mayPreempt: boolean;
-  why?: string | undefined;
+  why?: WaitCause | undefined;
 }
 
 /**
@@ -75,7 +77,7 @@ export class MovePasses {
   }
 
   /** Returns why no task moves for a waiting workload. */
-  whyNot(key: string): string | undefined {
+  whyNot(key: string): WaitCause | undefined {
     return this.#searches.get(key)?.why;
   }
 
@@ -129,8 +131,8 @@ export class MovePasses {
     });
   }
 
-  #explain({ jobKey }: TaskGroup, last: Search, why: string | undefined): void {
-    if (why !== last.why) this.#tools.workloads.get(jobKey)?.requestReport();
+  #explain({ jobKey }: TaskGroup, last: Search, why: WaitCause | undefined): void {
+    if (!equalJson(why, last.why)) this.#tools.workloads.get(jobKey)?.requestReport();
     last.why = why;
   }
 
@@ -232,7 +234,8 @@ export class MovePasses {
     const { refusal, isOutdated } = await applyMoves(tools, pass, { ...found, readyByMs });
     // Without a new search, the workload would preempt where a move suffices.
     if (isOutdated) this.#searches.delete(group.jobKey);
-    this.#explain(group, last, refusal && `moving tasks is blocked ${refusal}`);
+    const hindrance = { kind: 'budget', detail: refusal } as const;
+    this.#explain(group, last, refusal ? { code: 'NoMoveHelps', hindrance } : undefined);
   }
 
   #decide(

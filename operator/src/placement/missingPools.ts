@@ -1,3 +1,4 @@
+import type { WaitCause } from '../../../common/model/causes/waitCause.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { listedPools, type Pool } from '../../../common/model/pools.ts';
 import type { PoolObject } from '../../../common/schema/mezzoKinds.ts';
@@ -8,23 +9,23 @@ export interface KnownPools {
   readonly withAgents: readonly Pool[];
 }
 
-/** Names the pools in a task's own list that have no nodes, or that do not exist. */
-export function describeMissingPools(
+/** Returns a cause for each of the pools in a task's own list that have no nodes, or that do not exist. */
+export function missingPools(
   cluster: { readonly knownPools: (() => KnownPools) | undefined },
   group: TaskGroup,
-): string | undefined {
+): readonly WaitCause[] {
   const listed = listedPools(group);
   const known = listed && cluster.knownPools?.();
-  if (listed === undefined || known === undefined) return undefined;
+  if (listed === undefined || known === undefined) return [];
   const missing = listed.filter((name) => !known.withAgents.some((pool) => pool.name === name));
-  return missing.map((name) => whyMissing(name, known)).join('; ') || undefined;
+  return missing.map((name) => whyMissing(name, known));
 }
 
-function whyMissing(name: string, { objects, withAgents }: KnownPools): string {
+function whyMissing(name: string, { objects, withAgents }: KnownPools): WaitCause {
   const live = withAgents.map((pool) => pool.name);
   const correction = correctionOf(name, objects, live);
-  if (correction !== undefined) return `pool ${name} does not exist: ${correction}`;
+  if (correction !== undefined) return { code: 'UnknownPool', pool: name, correction };
   // Every value of a label stands for a pool, so a misspelt value gives a pool without nodes.
-  const [nearest] = siblingsOf(name, live);
-  return `pool ${name} has no nodes${nearest ? ` (the nearest name is ${nearest})` : ''}`;
+  const [nearestName] = siblingsOf(name, live);
+  return { code: 'PoolWithoutNodes', pool: name, nearestName };
 }

@@ -3,9 +3,9 @@ import { GRADE, withGraded } from '../../../common/model/grade.ts';
 import { roleWith } from '../../../test/support/preemptionState.ts';
 import { entitlementsOf, reclaiming, tasksOf } from '../../../test/support/shareBooks.ts';
 import type { RoleSpec } from '../allocator/types.ts';
-import { describeShare, describeUsageHistory } from './describeShare.ts';
 import { ShareBook } from './shareBook.ts';
 import type { ShareBooks } from './shareBooks.ts';
+import { belowShare, usageHistoryCause } from './shareCauses.ts';
 import type { CountedClass } from './taskClasses.ts';
 
 const FAIR = reclaiming('FairShare');
@@ -17,7 +17,7 @@ const exempt = (tasks: CountedClass) => ({
 const PRODUCTION = { tier: 'production' } as const;
 
 // biome-ignore format: a table
-test.each<{ when: string; roles?: RoleSpec[]; running?: CountedClass[]; role?: string; options?: Parameters<typeof describeShare>[3]; useless?: string; text?: RegExp }>([
+test.each<{ when: string; roles?: RoleSpec[]; running?: CountedClass[]; role?: string; options?: Parameters<typeof belowShare>[3]; useless?: string; text?: RegExp }>([
   { when: 'a role borrows', text: /^role w is below its fair share while role a borrows capacity, which may be reclaimed after a wait of 30 s from tasks that have run 300 s \(eviction rule "fair share"\)$/ },
   { when: 'many do', running: ['d', 'c', 'b', 'a'].map((role) => tasksOf(role, 3)), text: /while roles a, b, c and 1 more borrow capacity/ },
   { when: 'the capacity of one is useless', running: [tasksOf('a', 6), tasksOf('b', 6)], useless: 'a', text: /while role b borrows/ },
@@ -39,7 +39,7 @@ test.each<{ when: string; roles?: RoleSpec[]; running?: CountedClass[]; role?: s
   const waiting = tasksOf(role, 12);
   const production = new Map(running.filter(({ tier }) => tier === 'production').map((tasks) => [tasks.role, { cpus: tasks.count * 1000 }]));
   const book = new ShareBook(roles, entitlementsOf({ roles, production, demand: [...running, waiting] }), running);
-  expect(describeShare(book, waiting, (other) => other !== useless, options)).toEqual(text && expect.stringMatching(text));
+  expect(belowShare(book, waiting, (other) => other !== useless, options)).toEqual(text && expect.stringMatching(text));
 });
 
 // biome-ignore format: a table
@@ -53,5 +53,5 @@ test.each<{ when: string; factors: Record<string, Record<string, number>>; text?
   const sharesOf = (byPath: Record<string, number>) => new Map(Object.entries(byPath).map(([path, factor]) => [path, { used: 0.756, due: 0.5, factor }]));
   const byPool = new Map(Object.entries(factors).map(([pool, byPath]) => [pool, sharesOf(byPath)]));
   const books = { roles: [roleWith('*', { past: { byPool } })], hasPools: byPool.size > 1 } as unknown as ShareBooks;
-  expect(describeUsageHistory(books, 'a/x', [...byPool.keys()])).toBe(text && `usage history multiplies the weight of ${text} (76% used, 50% due)`);
+  expect(usageHistoryCause(books, 'a/x', [...byPool.keys()])).toBe(text && `usage history multiplies the weight of ${text} (76% used, 50% due)`);
 });

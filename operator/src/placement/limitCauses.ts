@@ -1,20 +1,18 @@
+import type { WaitCause, WaitCauseOf } from '../../../common/model/causes/waitCause.ts';
 import { NO_AGENT } from '../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { type Pool, poolOf, poolsToTry } from '../../../common/model/pools.ts';
 import { amountOf, isEmpty, max } from '../../../common/model/resources.ts';
 import { comparePaths } from '../../../common/model/rolePaths.ts';
-import { HELD_FOR_OTHERS } from '../../../common/model/sharing.ts';
-import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { poolsWithQuota } from '../allocator/poolRoles.ts';
-import { describeReserved } from '../capacity/describeReserved.ts';
 import { scopeKey } from '../capacity/limits.ts';
 import { promisedIn, type QuotaLedger } from '../capacity/quotaLedger.ts';
+import { reservedShareOf } from '../capacity/reservedShare.ts';
 import { type AgentHost, NODE_RULES } from './fitChecks.ts';
 import { keptFrom } from './heldQuota.ts';
 import {
-  describeLimits,
-  inPool,
+  exceededLimitCauses,
   LIMIT_CHECKS,
   poolVeto,
   type QuotaVeto,
@@ -57,67 +55,75 @@ export function usablePools(simulation: Simulation, group: TaskGroup): readonly 
   return poolsToTry([...pools.values()], group.constraints).map(({ name }) => name);
 }
 
-/** Describes, by pool, the limits of these pools that the task exceeds on all their agents. */
-export function describePoolLimits(
+/** Returns, by pool, the limits of these pools that the task exceeds on all their agents. */
+export function poolLimitCauses(
   simulation: Simulation,
   group: TaskGroup,
   pools: readonly string[],
-): ReadonlyMap<string, string> {
-  const texts = new Map<string, string>();
+): ReadonlyMap<string, readonly WaitCause[]> {
+  const byPool = new Map<string, readonly WaitCause[]>();
   for (const pool of pools) {
     const veto = limitOnAllAgents(simulation, group, pool);
     if (veto === undefined) continue;
-    const sentences = [veto.summary ?? [], reservedRemark(simulation.hosts, veto) ?? []].flat();
-    texts.set(pool, sentences.join('; ') + heldRemark(simulation, group, veto));
+    byPool.set(pool, [
+      ...(veto.causes?.() ?? []),
+      ...countedReservations(simulation.hosts, veto),
+      ...heldForOthers(simulation, group, veto),
+    ]);
   }
-  return texts;
+  return byPool;
 }
 
 /**
- * Describes all limits that the task exceeds, if together they refuse it on every agent. `pools` is
+ * Returns all limits that the task exceeds, if together they refuse it on every agent. `pools` is
  * the result of `usablePools`. It reads only hosts with reservations.
  */
-export function describeLimit(
+export function limitCauses(
   simulation: Simulation,
   group: TaskGroup,
   pools: readonly string[],
-): string | undefined {
-  const ofCluster = describeClusterLimit(simulation, group);
-  const ofPools = [...describePoolLimits(simulation, group, pools).values()];
-  if (ofCluster !== undefined) return [ofCluster, ...ofPools].join('; ');
-  return pools.length > 0 && ofPools.length === pools.length ? ofPools.join('; ') : undefined;
+): readonly WaitCause[] | undefined {
+  const ofCluster = clusterLimitCauses(simulation, group);
+  const byPool = poolLimitCauses(simulation, group, pools);
+  const isAtLimitInEachPool = pools.length > 0 && byPool.size === pools.length;
+  if (ofCluster === undefined && !isAtLimitInEachPool) return undefined;
+  return [ofCluster ?? [], ...byPool.values()].flat();
 }
 
-function describeClusterLimit(simulation: Simulation, group: TaskGroup): string | undefined {
+function clusterLimitCauses(simulation: Simulation, group: TaskGroup) {
   const { quota, hosts } = simulation;
   const veto = limitOnAllAgents(simulation, group);
   if (quota === undefined || veto === undefined) return undefined;
   // Name only the limits that the task cannot avoid. On an agent with a reservation, the task may
-  // exceed fewer limits. So build a text for each such agent too, and choose the shortest text.
+  // exceed fewer limits. So check each such agent too, and choose the one with the fewest.
   const requests = hosts
     .filter(({ reserved = {} }) => !isEmpty(reserved))
     .map((host) => requestOn(host, group));
-  const { request, text } = [group, ...requests]
-    .map((candidate) => ({ request: candidate, text: describeLimits(quota, candidate) }))
+  const { request, causes } = [group, ...requests]
+    .map((candidate) => ({ request: candidate, causes: exceededLimitCauses(quota, candidate) }))
     // A reservation may avoid the cluster's limits in a pool whose own limit refuses the task.
-    .filter((candidate) => candidate.text !== '')
-    .reduce((best, next) => (next.text.length < best.text.length ? next : best));
-  const reserved = reservedRemark(hosts, quotaVeto(quota, request));
-  return (
-    (reserved === undefined ? text : `${text}; ${reserved}`) + heldRemark(simulation, group, veto)
-  );
+    .filter((candidate) => candidate.causes.length > 0)
+    .reduce((best, next) => (countLimits(next.causes) < countLimits(best.causes) ? next : best));
+  return [
+    ...causes,
+    ...countedReservations(hosts, quotaVeto(quota, request)),
+    ...heldForOthers(simulation, group, veto),
+  ];
 }
 
+const countLimits = (causes: readonly WaitCause[]): number =>
+  causes.reduce((sum, cause) => sum + ('excesses' in cause ? cause.excesses.length : 1), 0);
+
 /**
- * Returns a remark that says how much of the exceeded limit is used by holds. Without the remark, a
- * user could not see why the role consumes more than the sum of its Pods' requests.
+ * Says how much of the exceeded limit is used by holds. Without this cause, a user could not see why
+ * the role consumes more than the sum of its Pods' requests.
  */
-function heldRemark(
+function heldForOthers(
   { quota, occupancy }: Simulation,
   group: TaskGroup,
   { code, limitOf, resource, pool }: QuotaVeto,
-): string {
-  if (limitOf === undefined || quota === undefined) return '';
+): readonly WaitCause[] {
+  if (limitOf === undefined || quota === undefined) return [];
   const key = scopeKey({
     role: limitOf,
     tier: code === 'TierLimit' ? group.tier : undefined,
@@ -132,43 +138,41 @@ function heldRemark(
       resource,
     );
   const held = amountIn(kept);
-  if (held === 0) return '';
-  return `; role ${limitOf} has ${formatQuantity(resource, held)} ${resource} ${HELD_FOR_OTHERS}${inPool(pool)}, which counts as consumed; the largest part is for ${largestHolder(kept, group, { amountIn, occupancy })}`;
+  if (held === 0) return [];
+  const largestHolder = largestHolderOf(kept, group, { amountIn, occupancy });
+  return [{ code: 'HeldForOthers', role: limitOf, pool, resource, held, largestHolder }];
 }
 
 /** A report names only work of its own namespace, because its reader may not see any other. */
-function largestHolder(
+function largestHolderOf(
   kept: QuotaLedger,
   reader: TaskGroup,
   {
     amountIn,
     occupancy,
   }: Pick<Simulation, 'occupancy'> & { amountIn: (of: QuotaLedger) => number },
-): string {
+): WaitCauseOf<'HeldForOthers'>['largestHolder'] {
   const largest = [...Map.groupBy(kept, ({ jobKey }) => jobKey)]
     .map(([key, entries]) => ({ key, entries, amount: amountIn(entries) }))
     .reduce((best, next) =>
       (next.amount - best.amount || comparePaths(best.key, next.key)) > 0 ? next : best,
     );
   const { kind, namespace, name } = parseJobKey(occupancy?.shownKeyOf(largest.key) ?? largest.key);
-  if (namespace !== parseJobKey(reader.jobKey).namespace) return 'work in another namespace';
-  const isUnplaced = largest.entries.some(({ room }) => room?.agent === NO_AGENT);
-  return `${kind} ${name}${isUnplaced ? ', which has an admitted Pod without a node' : ''}`;
+  if (namespace !== parseJobKey(reader.jobKey).namespace) return undefined;
+  const hasUnplacedPod = largest.entries.some(({ room }) => room?.agent === NO_AGENT);
+  return { kind, name, hasUnplacedPod };
 }
 
 /**
  * Names the Reservations that count against each exceeded limit. Stopping the tasks in a
  * reservation would not help, because the reservation counts as consumed even when it is idle.
  */
-export function reservedRemark(
+export function countedReservations(
   hosts: readonly AgentHost[],
   veto: QuotaVeto | undefined,
-): string | undefined {
+): readonly WaitCause[] {
   const reservations = hosts
     .filter(({ agent }) => veto?.pool === undefined || poolOf(agent).name === veto.pool)
     .flatMap(({ agent }) => agent.reservations);
-  const shares = (veto?.excesses ?? []).flatMap(
-    (excess) => describeReserved(reservations, excess) ?? [],
-  );
-  return shares.length === 0 ? undefined : shares.map(({ message }) => message).join('; ');
+  return (veto?.excesses ?? []).flatMap((excess) => reservedShareOf(reservations, excess) ?? []);
 }

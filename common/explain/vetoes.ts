@@ -1,10 +1,14 @@
-import { MAX_POD_TERMS } from '../../../common/model/podPlacement.ts';
+import type { Veto, VetoCode } from '../model/causes/veto.ts';
+import type { LimitInTheWay, Refusal, RefusingNodes } from '../model/causes/waitCause.ts';
+import { MAX_POD_TERMS } from '../model/podPlacement.ts';
+import { POOL_ATTRIBUTE } from '../model/pools.ts';
+import { countNodes, inPool, type Subject, TASK_WORD } from './phrases.ts';
 
 /**
  * The verb phrase that describes a veto: the singular form, and the plural form if it differs. `%`
  * is replaced by the veto's detail.
  */
-export type Sentence = readonly [singular: string, plural?: string];
+type Sentence = readonly [singular: string, plural?: string];
 
 /**
  * The sentence for a role that is at its limit. A limit normally blocks the task on all agents.
@@ -16,8 +20,7 @@ const OUTSIDE_RESERVATION: Sentence = [
   "have capacity only outside the role's reservations, where the role is at its limit",
 ];
 
-/** The reasons for which an agent is closed to new tasks, as in `unschedulableReason`. */
-const CLOSED = {
+export const VETO_SENTENCES: Record<VetoCode, Sentence> = {
   NodeDeleting: ['is being deleted', 'are being deleted'],
   NodeNotReady: ['is not ready', 'are not ready'],
   NodeCordoned: ['is cordoned', 'are cordoned'],
@@ -36,11 +39,6 @@ const CLOSED = {
     'have the taint %, which the job does not tolerate',
   ],
   PodLimitReached: ['is at its Pod limit', 'are at their Pod limit'],
-} as const satisfies Record<string, Sentence>;
-
-/** The sentence of each veto code. Users see the codes in the status field `heldBack`. */
-export const SENTENCES = {
-  ...CLOSED,
   AgentUnschedulable: ['is excluded by %', 'are excluded by %'],
   Constraint: ['breaks the constraint on %', 'break the constraint on %'],
   NotOffered: ['is hidden from the framework by %', 'are hidden from the framework by %'],
@@ -94,7 +92,6 @@ export const SENTENCES = {
   ],
   Insufficient: ['has too little % free', 'have too little % free'],
   InsufficientRevocable: ['offers too little revocable %', 'offer too little revocable %'],
-  // The next five codes say why resources are `Insufficient`; see `shortageOn`.
   ForeignPods: [
     'is filled by Pods that Mezzo does not manage',
     'are filled by Pods that Mezzo does not manage',
@@ -115,7 +112,6 @@ export const SENTENCES = {
     'has capacity that is occupied by Pods stuck in Terminating',
     'have capacity that is occupied by Pods stuck in Terminating',
   ],
-  // The quota checks return these codes.
   KeptForRollback: OUTSIDE_RESERVATION,
   RoleLimit: OUTSIDE_RESERVATION,
   TierLimit: OUTSIDE_RESERVATION,
@@ -127,51 +123,69 @@ export const SENTENCES = {
     'is in a pool that is too small for the gang',
     'are in a pool that is too small for the gang',
   ],
-  // The pending report uses this code if a pool's limit refuses the task on all agents of the pool.
   PoolLimit: [
     'is in pool %, where the role has reached a limit',
     'are in pool %, where the role has reached a limit',
   ],
-  // Only the search for victims returns this code.
   BreaksNeededGang: [
     'has capacity only if a gang is stopped that another waiting task must run beside',
     'have capacity only if a gang is stopped that another waiting task must run beside',
   ],
-} as const satisfies Record<string, Sentence>;
+};
 
-export type VetoCode = keyof typeof SENTENCES;
+/** The sentences that differ for a framework, by `Code` or by `Code:detail`. */
+const FOR_FRAMEWORKS: Partial<Record<VetoCode | `${VetoCode}:${string}`, Sentence>> = {
+  NodeTainted: [
+    'has the taint %, which the task does not tolerate',
+    'have the taint %, which the task does not tolerate',
+  ],
+  OtherAgent: ['is not meant for this task', 'are not meant for this task'],
+  HasInstance: ['already has a task of this framework', 'already have a task of this framework'],
+  PoolNotListed: [
+    'is outside the pools that the framework lists (%)',
+    'are outside the pools that the framework lists (%)',
+  ],
+  TaskRefused: ['refused a task of the framework just now (%)'],
+  TaskFailed: [
+    'is avoided, because a task of the framework failed there',
+    'are avoided, because tasks of the framework failed there',
+  ],
+  HeldForThisJob: [
+    'has capacity that is reserved for a task of this framework',
+    'have capacity that is reserved for a task of this framework',
+  ],
+  HeldForOtherJob: [
+    'has capacity that is reserved for other work',
+    'have capacity that is reserved for other work',
+  ],
+  // Mezzo derives these constraints from a REQUEST's `agent_id`, and from the pool of an assumed task.
+  'Constraint:hostname': ['is not the requested one', 'are not the requested one'],
+  [`Constraint:${POOL_ATTRIBUTE}`]: ['is in another pool', 'are in other pools'],
+};
 
-/** Why an agent does not take a task. */
-export interface Veto {
-  readonly code: VetoCode;
-  /** The subject of the veto, such as a resource, a taint, a topology key or a role. */
-  readonly detail?: string;
+function sentenceOf({ code, detail }: Veto, subject: Subject): Sentence {
+  if (subject === 'job') return VETO_SENTENCES[code];
+  return FOR_FRAMEWORKS[`${code}:${detail}`] ?? FOR_FRAMEWORKS[code] ?? VETO_SENTENCES[code];
 }
 
-/** Returns the veto for an agent's `unschedulableReason`. An unknown reason becomes the detail. */
-export const closedVeto = (reason: string): Veto =>
-  Object.hasOwn(CLOSED, reason)
-    ? { code: reason as keyof typeof CLOSED }
-    : { code: 'AgentUnschedulable', detail: reason };
-
-/** Returns `Code` or `Code:detail`, the form in which `heldBack` shows a veto. */
-export function vetoText({ code, detail }: Veto): string {
-  if (detail === undefined) return code;
-  return code === 'AgentUnschedulable' ? detail : `${code}:${detail}`;
-}
-
-/** Returns the sentence of a veto. The `%` in it is not replaced yet. */
-export const sentenceOf = ({ code }: Veto): Sentence => SENTENCES[code];
-
-/** Returns a veto's sentence about one agent or several, with the veto's detail in place of `%`. */
-export function sentenceAbout(
-  { code, detail = code }: Veto,
-  [singular, plural = singular]: Sentence,
-  agents = 1,
+/** Returns the verb phrase about one node or several, such as "is cordoned". */
+export function describeRefusal(
+  { veto, limit, maxVictims }: Refusal,
+  subject: Subject = 'job',
+  nodes = 1,
 ): string {
-  return (agents === 1 ? singular : plural).replace('%', () => detail);
+  const [singular, plural = singular] = sentenceOf(veto, subject);
+  const sentence = (nodes === 1 ? singular : plural).replace('%', () => veto.detail ?? veto.code);
+  const phrase = limit ? beyondLimit(limit, nodes) : sentence;
+  if (maxVictims === undefined) return phrase;
+  return `${phrase} (one ${TASK_WORD[subject]} may preempt at most ${maxVictims} tasks)`;
 }
 
-/** Like `sentenceAbout`, but starts with the number of agents: "3 agents are cordoned". */
-export const countedSentence = (veto: Veto, sentence: Sentence, agents: number): string =>
-  `${agents} ${agents === 1 ? 'node' : 'nodes'} ${sentenceAbout(veto, sentence, agents)}`;
+/** Returns a sentence such as "3 nodes are cordoned". */
+export const describeRefusingNodes = (nodes: RefusingNodes, subject: Subject): string =>
+  `${countNodes(nodes.count)} ${describeRefusal(nodes, subject, nodes.count)}`;
+
+function beyondLimit({ role, resource, tier, pool }: LimitInTheWay, nodes: number): string {
+  const where = tier === undefined ? inPool(pool) : ` for tier ${tier}`;
+  return `${nodes === 1 ? 'has' : 'have'} capacity only beyond the ${resource} limit of role ${role}${where}`;
+}

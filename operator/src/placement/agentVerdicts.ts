@@ -1,0 +1,164 @@
+/** Finds, for a pending report, the first reason why each agent does not take a task. */
+
+import type { Veto } from '../../../common/model/causes/veto.ts';
+import { plainVeto } from '../../../common/model/causes/veto.ts';
+import type { WaitCause } from '../../../common/model/causes/waitCause.ts';
+import type { TaskGroup } from '../../../common/model/job.ts';
+import { poolOf } from '../../../common/model/pools.ts';
+import { add, isEmpty, type Resources } from '../../../common/model/resources.ts';
+import { freeBackingOf } from '../allocator/backing.ts';
+import { type AgentHost, checksBefore, failedCheck, whyNotSelected } from './fitChecks.ts';
+import { countedReservations } from './limitCauses.ts';
+import { poolVeto, type QuotaVeto, quotaVeto, requestOn } from './quotaChecks.ts';
+import { ifAllWereLent } from './quotaUse.ts';
+import { copiesIn } from './roomWhenEmpty.ts';
+import { capacityOf, type Shortage, shortageOn } from './shortages.ts';
+import type { Simulation } from './simulation.ts';
+
+/** The first reason why one agent does not take the task. */
+export interface Verdict extends Shortage {
+  readonly host: AgentHost;
+  readonly veto: Veto;
+  /** The number of checks that the agent passes, or -1 if the job does not select it. */
+  readonly passed: number;
+  /**
+   * The general reason for the rejection, such as `Insufficient`. Set only if the field `veto`
+   * holds a more precise reason, such as `ReservedForRole`.
+   */
+  readonly check?: Veto;
+  /** The missing amounts, if resources are the reason. */
+  readonly lacks?: Resources | undefined;
+}
+
+interface VerdictScope {
+  readonly hosts: readonly AgentHost[];
+  /** True if a limit of the whole cluster refuses the task on all agents. */
+  readonly isAtLimit: boolean;
+  readonly poolLimits: ReadonlyMap<string, unknown>;
+}
+
+/** Returns a verdict for each agent that does not take the task. */
+export function verdictsOn(
+  simulation: Simulation,
+  group: TaskGroup,
+  { hosts, isAtLimit, poolLimits }: VerdictScope,
+): Verdict[] {
+  const context = simulation.contextOf(group);
+  const { occupancy } = simulation;
+  const verdicts: Verdict[] = [];
+  const quotaVetoOn = quotaVetoes(simulation, group);
+  for (const host of hosts) {
+    const check = failedCheck(host, context);
+    const passed = checksBefore(check);
+    const veto = check?.veto(host, context);
+    // More room would not help in a pool at its limit.
+    const pool = poolOf(host.agent).name;
+    if (poolLimits.has(pool) && (check === undefined || check.reads === 'resources')) {
+      verdicts.push({ host, passed, veto: { code: 'PoolLimit', detail: pool } });
+      continue;
+    }
+    if (veto === undefined) {
+      const quota = isAtLimit ? undefined : quotaVetoOn(host);
+      if (quota !== undefined)
+        verdicts.push({
+          host,
+          passed,
+          veto: quota,
+          details: () => quotaDetails(simulation, group, host, quota),
+        });
+      continue;
+    }
+    if (check?.name !== 'Resources' || occupancy === undefined) {
+      const excluded = whyNotSelected(host, context);
+      if (excluded) verdicts.push({ host, passed: -1, veto: excluded });
+      else verdicts.push({ host, passed, veto, lacks: check?.lacks?.(host, group) });
+      continue;
+    }
+    // Repeat the check with the job's held room (`own`) counted as free, so that the veto names a
+    // resource that is really missing. If the check now passes, keep the first veto. In that case,
+    // the room is held for another instance, or the instance waits for something else.
+    const { own } = occupancy.heldOn(host.agent, group.jobKey);
+    const widened = isEmpty(own) ? host : { ...host, resources: add(host.resources, own) };
+    const rest = widened === host ? veto : check.veto(widened, context);
+    const lacks = rest && check.lacks?.(widened, group);
+    const shortage = shortageOn(host, group, occupancy);
+    const verdict = { host, passed, lacks, veto: rest ?? veto, ...shortage };
+    verdicts.push(shortage?.veto ? { ...verdict, check: rest ?? veto } : verdict);
+  }
+  return withSmallPools(verdicts, poolsTooSmall(simulation.hosts, group));
+}
+
+/**
+ * Returns a function that computes the quota veto for a host and caches the result. Without
+ * reservations, the veto depends only on the pool, and on how the host's free room counts towards
+ * guarantees (`freeBackingOf`). So hosts without reservations share cache entries.
+ */
+function quotaVetoes({ quota }: Simulation, group: TaskGroup) {
+  const known = new Map<AgentHost | string, ReturnType<typeof quotaVeto>>();
+  return (host: AgentHost) => {
+    const key =
+      host.reserved === undefined
+        ? freeBackingOf(host.agent) + (host.agent.pool?.name ?? '')
+        : host;
+    if (!known.has(key)) known.set(key, quotaVeto(quota, requestOn(host, group)));
+    return known.get(key);
+  };
+}
+
+/** Returns what a reader needs to know beside a quota's veto on one agent. */
+function quotaDetails(
+  simulation: Simulation,
+  group: TaskGroup,
+  host: AgentHost,
+  veto: QuotaVeto,
+): readonly WaitCause[] {
+  const reservations = countedReservations(simulation.hosts, veto);
+  if (reservations.length > 0) return reservations;
+  const notLent = whyNotLent(simulation, group, host);
+  if (notLent !== undefined) return [notLent];
+  // The guarantee of the host's pool may refuse the task as well as one of the cluster.
+  const ofPool =
+    veto.pool === undefined ? poolVeto(simulation.quota, requestOn(host, group)) : undefined;
+  if (ofPool?.code !== 'HeldForGuarantee') return [];
+  return [{ code: 'AlsoGuaranteed', veto: plainVeto(ofPool) }];
+}
+
+/**
+ * Says why the task may not borrow room that is guaranteed to another role, if that is the only
+ * obstacle: the guarantee is kept for a framework, or the task is protected.
+ */
+function whyNotLent(
+  { quota }: Simulation,
+  group: TaskGroup,
+  host: AgentHost,
+): WaitCause | undefined {
+  const lent = ifAllWereLent(quota);
+  if (lent && !quotaVeto(lent, requestOn(host, group)))
+    return { code: 'GuaranteeKeptForFramework' };
+  const { protectedBy, ...unprotected } = group;
+  if (protectedBy === undefined || quotaVeto(quota, requestOn(host, unprotected))) return undefined;
+  return { code: 'NotLentToProtectedTasks', role: group.role, protectedBy };
+}
+
+/** Returns the pools in which a gang could not start even if their nodes ran no Pod at all. */
+function poolsTooSmall(
+  hosts: readonly AgentHost[],
+  { gang, resources }: TaskGroup,
+): ReadonlySet<string> {
+  if (!gang?.choosesPool) return new Set();
+  const roomOn = (inPool: readonly AgentHost[]): number =>
+    inPool.reduce((sum, { agent }) => sum + copiesIn(capacityOf(agent), resources), 0);
+  const pools = [...Map.groupBy(hosts, ({ agent }) => poolOf(agent).name)];
+  return new Set(
+    pools.filter(([, inPool]) => roomOn(inPool) < gang.minCount).map(([name]) => name),
+  );
+}
+
+/** More free room would not help in a pool that is too small, so no agent there is the nearest. */
+const withSmallPools = (verdicts: readonly Verdict[], tooSmall: ReadonlySet<string>) =>
+  verdicts.map((verdict): Verdict => {
+    const { host, passed, lacks, veto, check = veto } = verdict;
+    return lacks && tooSmall.has(poolOf(host.agent).name)
+      ? { host, passed, check, veto: { code: 'PoolTooSmall' } }
+      : verdict;
+  });
