@@ -1,5 +1,5 @@
 import type { EvictionRuleName } from '../model/causes/evictionRule.ts';
-import type { StopCause } from '../model/causes/stopCause.ts';
+import type { KillCause, StopCause } from '../model/causes/stopCause.ts';
 import { ABOVE_LIMIT } from '../model/guest.ts';
 import { EVICTION_RULE_WORDS, nameRules } from './evictionRules.ts';
 
@@ -51,6 +51,22 @@ export const STOP_WORDS: Record<StopCause, (stop: Stop) => string> = {
   outageExcess: aboveLimit,
   runLimit: because,
 };
+
+interface Move {
+  readonly id: string;
+  readonly to: string;
+  readonly waiter: string;
+}
+
+/** The kill reason that is written with each cause. */
+export const KILL_WORDS = {
+  ScaledDown: (): string => 'the job was scaled down, or no longer needs this extra instance',
+  Moved: ({ id, to, waiter }: Move) =>
+    `moved to ${to} to free capacity for ${waiter} (record ${id})`,
+  DeletedByOthers: (): string => 'its Pod was deleted by somebody else',
+  AgentUnreachable: (): string => 'its agent was unreachable',
+  LaunchFailed: (failure: string) => `launch failed: ${failure}`,
+} satisfies Record<KillCause, (details: never) => string>;
 
 /** Appends the eviction rules to a message. A single rule also gets its explanation. */
 export function withGround(message: string, rules: readonly EvictionRuleName[]): string {

@@ -7,7 +7,7 @@
 
 import type { EvictionRuleName } from '../model/causes/evictionRule.ts';
 import type { Skip, SkipCode } from '../model/causes/jobCause.ts';
-import type { StoredLossCause } from '../model/causes/stopCause.ts';
+import type { KillCause, StoredLossCause } from '../model/causes/stopCause.ts';
 import type { StoredWaitCauses } from '../model/causes/storedWaitCause.ts';
 import type { StoredUpdateCause } from '../model/causes/updateCause.ts';
 
@@ -50,6 +50,20 @@ export function lossCauseInMessage(message = ''): StoredLossCause | undefined {
   if (preemptor === undefined) return undefined;
   return { code: 'Preemption', preemptor, rules: rulesInMessage(message) };
 }
+
+/** Returns the kill cause of a Pod that 0.7.0 has begun to stop. */
+export function killCauseInReason(reason: string): KillCause | undefined {
+  if (reason === 'the job was scaled down, or no longer needs this extra instance')
+    return 'ScaledDown';
+  if (reason === 'its Pod was deleted by somebody else') return 'DeletedByOthers';
+  if (reason === 'its agent was unreachable') return 'AgentUnreachable';
+  if (reason.startsWith('launch failed: ')) return 'LaunchFailed';
+  return reason.startsWith('moved to') ? 'Moved' : undefined;
+}
+
+/** Returns the `rule` in the kill reason of a Pod that a former leader has chosen as a victim. */
+export const ruleInKillReason = (reason = ''): string | undefined =>
+  /\((\w+), record /.exec(reason)?.[1];
 
 /** Returns the id of the preemption that an event `TaskPreempted` announces. */
 export const preemptionIdInNote = (note = ''): string | undefined =>

@@ -116,6 +116,8 @@ export const ANNOTATION = {
   killedAt: 'mezzo.dev/killed-at',
   /** Why the task is being killed; written before its deletion. */
   killReason: 'mezzo.dev/kill-reason',
+  /** A `KillCause`. It is written with the kill reason, if the stop has one. */
+  killCause: 'mezzo.dev/kill-cause',
   /** The agent and the resources of the task that replaces this task in an update, as JSON. */
   successor: 'mezzo.dev/successor',
   /**

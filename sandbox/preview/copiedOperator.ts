@@ -1,4 +1,6 @@
 /** All that the preview knows of the operator. */
+
+import { ruleInKillReason } from '../../common/explain/storedPhrases.ts';
 import { keyOf } from '../../common/model/keys.ts';
 import { ANNOTATION } from '../../common/model/labels.ts';
 import { sumOf } from '../../common/model/resources.ts';
@@ -17,8 +19,10 @@ import { parseFlags } from '../../operator/src/flags.ts';
 import { POD_GROUPS } from '../../operator/src/guests/gatherReadings.ts';
 import { createOperator } from '../../operator/src/manager/operator.ts';
 import { leaseOf, type OperatorConfig } from '../../operator/src/manager/operatorConfig.ts';
+import type { OwnEviction } from '../../operator/src/runtime/ownEvictions.ts';
 import { TRAIN_JOBS } from '../../operator/src/tasks/gangKinds/jobSet.ts';
 import { RAY_JOBS } from '../../operator/src/tasks/gangKinds/ray.ts';
+import { killCauseOf } from '../../operator/src/tasks/killCause.ts';
 import { type OwnerObject, ownerKindOf } from '../../operator/src/tasks/ownerKinds.ts';
 import { STOP_CAUSES } from '../../operator/src/tasks/rules/stopCauses.ts';
 import { taskViewOf } from '../../operator/src/tasks/taskView.ts';
@@ -96,11 +100,24 @@ export function createCopiedOperator(ports: {
     start: () => operator.start(),
     isLeading: () => operator.hub() !== undefined,
     roleOf: (pod: Pod): string => taskViewOf(world.pods.get(keyOf(pod)) ?? pod).role,
-    /** Returns the operator's reason for a stop, if the operator has stopped the Pod. */
-    whyStopped: ({ metadata }: Pod): string | undefined =>
-      world.evictions.whyOf(metadata.uid ?? '') ?? metadata.annotations?.[ANNOTATION.killReason],
+    stopOf: (pod: Pod) => stopOf(pod, world.evictions.reasonOf(pod.metadata.uid ?? '')),
     roles: () => figuresOf(operator.views.roles()),
   };
+}
+
+/**
+ * Returns the operator's reason if it has stopped the Pod, and the preview's name for that stop
+ * unless it has the name of its event. A guest has no annotations, so only `own` tells of it.
+ */
+function stopOf(pod: Pod, own: OwnEviction | undefined) {
+  const { annotations = {} } = pod.metadata;
+  const why = own?.why ?? annotations[ANNOTATION.killReason];
+  const intent = annotations[ANNOTATION.intent];
+  if (own?.cause === 'move' || killCauseOf(pod) === 'Moved') return { why, rule: 'TaskMoved' };
+  if (own?.cause === 'drain' || intent === 'drain') return { why, rule: 'Drain' };
+  const isVictim = annotations[ANNOTATION.preemptedBy] !== undefined;
+  const rule = own?.rule ?? (isVictim ? ruleInKillReason(why) : undefined);
+  return { why, rule: rule ?? (intent === 'preempt' ? 'GangStopped' : undefined) };
 }
 
 /** A view's share includes the sub-roles, but its tasks and its allocation do not. */

@@ -1,4 +1,3 @@
-import { ANNOTATION } from '../../common/model/labels.ts';
 import type { PreviewedPod, Victim } from '../../common/schema/changePreview.ts';
 import { workloadOf } from '../../common/schema/guestOwner.ts';
 import { EVENTS, PODS } from '../../common/schema/kubeKinds.ts';
@@ -7,15 +6,11 @@ import type { MemoryApiServer } from '../fakeApi/memoryApiServer.ts';
 import { type CopiedOperator, STOP_EVENTS } from './copiedOperator.ts';
 import { isActive, isHelper, isOfNode } from './newPods.ts';
 
-/** Names a stop by the operator's reason or else by Kubernetes's. Any other has the name of its event. */
-function ruleOf({ metadata, status }: Pod, why = ''): string | undefined {
+/** Names a stop by Kubernetes. */
+function disruptionOf({ status }: Pod): string | undefined {
   const disruption = status?.conditions?.find(({ type }) => type === 'DisruptionTarget')?.reason;
   if (disruption === 'DeletionByPodGC') return 'NodeRemoved';
-  if (disruption === 'PreemptionByScheduler') return disruption;
-  if (why.startsWith('maintenance window')) return 'Drain';
-  if (why.startsWith('moved to')) return 'TaskMoved';
-  const isPreempted = metadata.annotations?.[ANNOTATION.intent] === 'preempt';
-  return /\((\w+), record /.exec(why)?.[1] ?? (isPreempted ? 'GangStopped' : undefined);
+  return disruption === 'PreemptionByScheduler' ? disruption : undefined;
 }
 
 const isRunning = (pod?: Pod) => pod?.status?.phase === 'Running';
@@ -25,7 +20,7 @@ export type PodLog = ReturnType<typeof logPods>;
 /** Notes from now on which of the present Pods lose their nodes, and which Pods start. */
 export function logPods(
   api: MemoryApiServer,
-  operator: Pick<CopiedOperator, 'roleOf' | 'whyStopped'>,
+  operator: Pick<CopiedOperator, 'roleOf' | 'stopOf'>,
   fromMs: number,
 ) {
   const pods = [...api.all(PODS)] as Pod[];
@@ -33,7 +28,8 @@ export function logPods(
     pods.filter((pod) => isActive(pod) && pod.spec.nodeName).map(({ metadata }) => metadata.uid),
   );
   const stops = new Map<string | undefined, Omit<Victim, 'rule'> & { rule: string | undefined }>();
-  const [starts, events] = [new Map<unknown, PreviewedPod>(), new Map<unknown, string>()];
+  const starts = new Map<unknown, PreviewedPod>();
+  const events = new Map<unknown, string>();
   const rowOf = (pod: Pod): PreviewedPod => ({
     pod: `${pod.metadata.namespace}/${pod.metadata.name}`,
     workload: workloadOf(pod),
@@ -43,18 +39,19 @@ export function logPods(
   api.onCommit(({ ref, change: { type, object, previous } }) => {
     const { reason = '', regarding } = object as { reason?: string; regarding?: { uid?: string } };
     if (ref === EVENTS && STOP_EVENTS.has(reason)) events.set(regarding?.uid, reason);
-    const [pod, { uid }] = [object as Pod, object.metadata];
+    const pod = object as Pod;
+    const { uid } = pod.metadata;
     if (ref !== PODS || isHelper(pod)) return;
     if (type !== 'deleted' && isActive(pod)) {
       if (isRunning(pod) && !isRunning(previous as Pod)) starts.set(uid, rowOf(pod));
       return;
     }
     starts.delete(uid);
-    const why = operator.whyStopped(pod);
-    const rule = ruleOf(pod, why);
+    const stop = operator.stopOf(pod);
+    const rule = disruptionOf(pod) ?? stop.rule;
     if (!placed.delete(uid) || (rule === 'NodeRemoved' && isOfNode(pod))) return;
     const afterSeconds = Math.max(0, Math.round((api.clock.nowMs() - fromMs) / 1000));
-    stops.set(uid, { ...rowOf(pod), rule, why: why ?? '', afterSeconds });
+    stops.set(uid, { ...rowOf(pod), rule, why: stop.why ?? '', afterSeconds });
   });
   return {
     starts: () => [...starts.values()],

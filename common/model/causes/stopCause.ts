@@ -21,6 +21,21 @@ export type StopCause =
   | 'outageExcess'
   | 'runLimit';
 
+/**
+ * The stops that a later decision must tell from others of the same intent, also under a new leader.
+ * For example, a job takes back an interrupted kill only if it was for scaling down. The annotation
+ * `mezzo.dev/kill-cause` stores them, so a released code keeps its name.
+ */
+export const KILL_CAUSES = [
+  'ScaledDown',
+  'Moved',
+  'DeletedByOthers',
+  'AgentUnreachable',
+  'LaunchFailed',
+] as const;
+
+export type KillCause = (typeof KILL_CAUSES)[number];
+
 /** Why a workload has lost a Pod to other work. `status.preempted[].cause` stores it. */
 export type LossCause =
   /** `preemptor` names the waiting work for users: a PodSet by its owner, for example. */

@@ -201,7 +201,7 @@ function withTerms(
 const ownEvictionOf = ({ evictions }: Sources, pod: Pod): string | undefined =>
   pod.metadata.deletionTimestamp === undefined
     ? undefined
-    : evictions.whyOf(pod.metadata.uid ?? '');
+    : evictions.reasonOf(pod.metadata.uid ?? '')?.why;
 
 const ownsPods = ({ pods }: Sources, { metadata }: Pod): boolean =>
   pods.byIndex('dependsOn', `Pod/${cacheKey(metadata)}`).some(isLive);

@@ -1,9 +1,17 @@
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
+import type { StopCause } from '../../../common/model/causes/stopCause.ts';
 import { isKubeError } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { CacheReader } from './cache.ts';
 
 const MAX_PODS = 10_000;
+
+export interface OwnEviction {
+  readonly cause: StopCause;
+  readonly why: string;
+  /** The `rule` of a preemption. */
+  readonly rule?: string | undefined;
+}
 
 /**
  * A guest does not show who has evicted it, and the chart's policy lets the operator write no reason
@@ -11,19 +19,19 @@ const MAX_PODS = 10_000;
  * uid of the Pod.
  */
 export class OwnEvictions {
-  readonly #whys = new BoundedMap<string, string | undefined>(MAX_PODS);
+  readonly #reasons = new BoundedMap<string, OwnEviction | undefined>(MAX_PODS);
   readonly #unanswered = new Set<string>();
   readonly #inDoubt = new BoundedMap<string, (pod: Pod | undefined) => void>(MAX_PODS);
   #isFollowing = false;
 
   /** An eviction counts from its request until it is refused. */
-  readonly hasEvicted = (uid: string): boolean => this.#whys.has(uid);
+  readonly hasEvicted = (uid: string): boolean => this.#reasons.has(uid);
   /** True while a request awaits its answer. */
   readonly isEvicting = (uid: string): boolean => this.#unanswered.has(uid);
 
   /** Returns the reason of an eviction that has happened, or may have. */
-  whyOf(uid: string): string | undefined {
-    return this.#whys.get(uid);
+  reasonOf(uid: string): OwnEviction | undefined {
+    return this.#reasons.get(uid);
   }
 
   /**
@@ -51,18 +59,24 @@ export class OwnEvictions {
   }
 
   /** Notes the reason first, because the watch may show the eviction before the reply comes. */
-  async send<T>(uid: string, why: string | undefined, request: () => Promise<T>): Promise<T> {
-    const [isFirst, former] = [!this.#whys.has(uid), this.#whys.get(uid)];
-    this.#whys.set(uid, why);
+  async send<T>(
+    uid: string,
+    order: OwnEviction | undefined,
+    request: () => Promise<T>,
+  ): Promise<T> {
+    const isFirst = !this.#reasons.has(uid);
+    const former = this.#reasons.get(uid);
+    // The order's other fields would keep its callbacks alive.
+    this.#reasons.set(uid, order && { cause: order.cause, why: order.why, rule: order.rule });
     this.#unanswered.add(uid);
     try {
       const reply = await request();
       this.#inDoubt.delete(uid);
       return reply;
     } catch (error) {
-      if (!isKubeError(error, 'unknownOutcome')) this.#whys.set(uid, former);
+      if (!isKubeError(error, 'unknownOutcome')) this.#reasons.set(uid, former);
       if (isFirst && isKubeError(error, 'disruptionForbidden', 'forbidden', 'undecided'))
-        this.#whys.delete(uid);
+        this.#reasons.delete(uid);
       throw error;
     } finally {
       this.#unanswered.delete(uid);

@@ -14,6 +14,7 @@ import {
   wasEndRequested,
 } from './containerFacts.ts';
 import { hasEndedFirst, hasPodEndedFirst } from './endedFirst.ts';
+import { killCauseOf } from './killCause.ts';
 import { clockOffsetMs, timeOf } from './podTimes.ts';
 import { decisiveStatusOf } from './program.ts';
 import { CONTAINER_UNKNOWN, type PodFailure, podFailureOf } from './rules/podFailure.ts';
@@ -46,9 +47,6 @@ export interface TaskEnd {
   readonly cause: EndCause;
   readonly message: string;
 }
-
-/** Prefix of the kill reason for a task that Mezzo ends because its container cannot be started. */
-export const LAUNCH_FAILED_PREFIX = 'launch failed: ';
 
 /**
  * Returns how the task in this container ended, or undefined if it has not ended. `gone` means that
@@ -91,17 +89,12 @@ const REMOVED: TaskEnd = { cause: 'removed', message: 'the Pod was removed befor
 
 const isLost = (pod: Pod): boolean => pod.metadata.annotations?.[ANNOTATION.lost] !== undefined;
 
-/** The kill reason of a task for which a framework without PARTITION_AWARE got TASK_LOST. */
-export const AGENT_UNREACHABLE = 'its agent was unreachable';
-
 /**
  * True if the task's job or framework was told that the task is lost with its node. The task may
  * still run, but it may be replaced, so no role pays for it.
  */
 export const isLostWithNode = (pod: Pod): boolean =>
-  pod.guest?.isLost === true ||
-  isLost(pod) ||
-  pod.metadata.annotations?.[ANNOTATION.killReason] === AGENT_UNREACHABLE;
+  pod.guest?.isLost === true || isLost(pod) || killCauseOf(pod) === 'AgentUnreachable';
 
 /** The information in a Pod about a task that has ended. */
 interface Evidence {
@@ -253,7 +246,8 @@ export const isEvicted = (pod: Pod): boolean =>
 function stopOf(pod: Pod, state: ContainerState | undefined): TaskEnd {
   const annotations = pod.metadata.annotations ?? {};
   const why = annotations[ANNOTATION.killReason];
-  if (why?.startsWith(LAUNCH_FAILED_PREFIX)) return { cause: 'unstartable', message: why };
+  if (why !== undefined && killCauseOf(pod) === 'LaunchFailed')
+    return { cause: 'unstartable', message: why };
   const by = annotations[ANNOTATION.preemptedBy];
   const intent = annotations[ANNOTATION.intent];
   if (by !== undefined) return { cause: 'preempted', message: `preempted by ${by}` };

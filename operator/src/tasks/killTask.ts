@@ -1,5 +1,5 @@
 import { STOP_WORDS, type Stop } from '../../../common/explain/stops.ts';
-import type { StopCause } from '../../../common/model/causes/stopCause.ts';
+import type { KillCause, StopCause } from '../../../common/model/causes/stopCause.ts';
 import { keyOf, parseJobKey } from '../../../common/model/keys.ts';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
@@ -62,6 +62,10 @@ export interface KillTaskOrder {
   readonly cause: StopCause;
   /** The cause in this case, for users. */
   readonly why: string;
+  /** Stored on one of Mezzo's own Pods, for later decisions. */
+  readonly killCause?: KillCause | undefined;
+  /** The `rule` of a preemption, as `status.preempted` has it. */
+  readonly rule?: string;
   readonly nowMs: number;
   readonly annotations?: { readonly [key: string]: string };
   readonly graceSeconds?: number;
@@ -206,12 +210,10 @@ async function evictTask(
     const options = { ...deletionOf(pod, order), overridesSla, confirm: () => confirmOrder(order) };
     const request = () => evictPod(kube, pod, options);
     if (order.leavesFirst !== true)
-      await tools.world.evictions
-        .send(pod.metadata.uid ?? '', order.why, request)
-        .catch((error) => {
-          if (isKubeError(error, 'unknownOutcome')) endIfEvicted(tools, task, order);
-          throw error;
-        });
+      await tools.world.evictions.send(pod.metadata.uid ?? '', order, request).catch((error) => {
+        if (isKubeError(error, 'unknownOutcome')) endIfEvicted(tools, task, order);
+        throw error;
+      });
     return end(tools, task, order);
   } catch (error) {
     const outcome = outcomeOfFailure(error);
@@ -245,13 +247,13 @@ async function evictGuest(
     const options = isRetried ? deletionOf(pod, order) : anyVersion;
     confirmOrder(order);
     // An order for a Pod that is already stopping only shortens its grace period.
-    const why = task.deleting ? undefined : order.why;
+    const remembered = task.deleting ? undefined : order;
     const request = () => requestEviction(kube, pod, options, cause);
     return end(
       tools,
       task,
       order,
-      await world.evictions.send(pod.metadata.uid ?? '', why, request),
+      await world.evictions.send(pod.metadata.uid ?? '', remembered, request),
     );
   } catch (error) {
     if (isKubeError(error, 'unknownOutcome')) endIfEvicted(tools, task, order);
@@ -341,6 +343,8 @@ async function writeKillReason(
   const annotations = {
     [ANNOTATION.intent]: STOP_CAUSES[order.cause].intent,
     [ANNOTATION.killReason]: order.why,
+    // An interrupted stop may have left another cause.
+    [ANNOTATION.killCause]: order.killCause ?? null,
     [ANNOTATION.killedAt]: isoTime(order.nowMs),
     ...order.annotations,
   };

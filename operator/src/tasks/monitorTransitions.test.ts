@@ -4,7 +4,6 @@ import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { monitorTransitions } from './monitorTransitions.ts';
-import { SCALED_DOWN } from './rules/podState.ts';
 
 let all: OperatorWorld;
 let refusals: string[];
@@ -57,7 +56,7 @@ describe('an illegal task transition', () => {
     expect(logged).toMatchObject([{ name: pod.metadata.name }]);
   });
   test.each([
-    [SCALED_DOWN, []],
+    ['the job was scaled down, or no longer needs this extra instance', []],
     ['its framework killed it', ['KILLING RUNNING']],
   ])('is judged by the reason when a kill is taken back: %s', (why, expected) => {
     const { name, namespace = '' } = all.pod(taskPod({ status: RUNNING })).metadata;

@@ -4,7 +4,7 @@ import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { CacheReader } from '../runtime/cache.ts';
 import { isAmbiguousEnd } from './endCause.ts';
-import { SCALED_DOWN } from './rules/podState.ts';
+import { killCauseOf } from './killCause.ts';
 import { isReachable } from './rules/taskLifecycle.ts';
 import { isCreatedByMezzo, taskViewOf } from './taskView.ts';
 
@@ -42,9 +42,8 @@ function isStoppedAgain(previous: Pod, pod: Pod): boolean {
   return !previous.metadata.deletionTimestamp && was !== undefined && (is ?? was) !== was;
 }
 
-const mayBeSpared = ({ metadata }: Pod): boolean =>
-  metadata.deletionTimestamp === undefined &&
-  metadata.annotations?.[ANNOTATION.killReason] === SCALED_DOWN;
+const mayBeSpared = (pod: Pod): boolean =>
+  pod.metadata.deletionTimestamp === undefined && killCauseOf(pod) === 'ScaledDown';
 
 /** Returns the failure reason if the Pod failed before any of its containers had started. */
 function kubeletRefusal(pod: Pod): string | undefined {

@@ -8,7 +8,8 @@ import { formatResources, parseResources } from '../../../common/schema/quantity
 import { hasPodEnded } from './containerFacts.ts';
 import { disruptionOf, isEvicted, isLostWithNode, isUnexplainedDeletion } from './endCause.ts';
 import { jobOfPod } from './jobOfPod.ts';
-import { DELETED_BY_OTHERS, type TaskView } from './taskView.ts';
+import { killCauseOf } from './killCause.ts';
+import type { TaskView } from './taskView.ts';
 
 /** Where an update found room for the task that replaces a stopped task, and what it needs. */
 export interface Successor {
@@ -42,7 +43,7 @@ export function isTakenFromJob(pod: Pod): boolean {
   return (
     isLostWithNode(pod) ||
     isUnexplainedDeletion(pod) ||
-    annotations[ANNOTATION.killReason] === DELETED_BY_OTHERS ||
+    killCauseOf(pod) === 'DeletedByOthers' ||
     (isEvicted(pod) && (deletionTimestamp !== undefined || hasPodEnded(pod)))
   );
 }

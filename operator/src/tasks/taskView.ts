@@ -276,9 +276,6 @@ function deletionTime(pod: Pod): number | undefined {
   return timeOf(annotations?.[ANNOTATION.killedAt]) ?? timeOf(deletionTimestamp);
 }
 
-/** The kill reason for Pods that another client deleted. */
-export const DELETED_BY_OTHERS = 'its Pod was deleted by somebody else';
-
 /**
  * True if a terminating Pod has a longer grace period than its job currently specifies. Does not
  * apply if the delete request set the Pod's grace period.

@@ -1,3 +1,5 @@
+import { KILL_WORDS } from '../../../common/explain/stops.ts';
+import type { KillCause } from '../../../common/model/causes/stopCause.ts';
 import { keyOf } from '../../../common/model/keys.ts';
 import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
@@ -11,7 +13,6 @@ import { disruptionOf } from './endCause.ts';
 import { isOfPodTemplate, jobOfPod, POD_TEMPLATE_HASH } from './jobOfPod.ts';
 import { programEndOf } from './program.ts';
 import type { Intent } from './rules/podState.ts';
-import { DELETED_BY_OTHERS } from './taskView.ts';
 
 /**
  * Value for the `managedFields` of a Pod that will be deleted soon. It stops the API server from
@@ -45,6 +46,7 @@ export async function clearKillReason(kube: Pick<KubeApi, 'patch'>, pod: Pod): P
   const keys = [
     ANNOTATION.intent,
     ANNOTATION.killReason,
+    ANNOTATION.killCause,
     ANNOTATION.killedAt,
     ANNOTATION.preemptedBy,
     ANNOTATION.successor,
@@ -93,12 +95,14 @@ export async function explainDeletion(
   nowMs: number,
 ): Promise<void> {
   const { uid, resourceVersion } = pod.metadata;
+  const reason = pod.metadata.annotations?.[ANNOTATION.killReason] ?? disruptionOf(pod)?.killReason;
   const annotations = {
     [ANNOTATION.intent]: 'kill' satisfies Intent,
-    [ANNOTATION.killReason]: disruptionOf(pod)?.killReason ?? DELETED_BY_OTHERS,
+    [ANNOTATION.killReason]: reason ?? KILL_WORDS.DeletedByOthers(),
     [ANNOTATION.killedAt]: isoTime(nowMs),
     // A reason that was written before takes precedence.
     ...pod.metadata.annotations,
+    ...(reason === undefined && { [ANNOTATION.killCause]: 'DeletedByOthers' satisfies KillCause }),
   };
   try {
     await kube.patch(PODS, keyOf(pod), 'merge', {

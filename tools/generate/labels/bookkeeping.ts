@@ -38,6 +38,7 @@ export const BOOKKEEPING: KeySection = {
       'Whether the Pod is deleted for a kill, a preemption, a restart or a drain.',
     ],
     ['preempted-by', TASK_ANNOTATION, 'The preemption for which the Pod is evicted.'],
+    ['kill-cause', TASK_ANNOTATION, 'A code for the kill reason, if Mezzo acts on it later.'],
     ['killed-at', TASK_ANNOTATION, 'When Mezzo requested the deletion.'],
     [
       'killing',

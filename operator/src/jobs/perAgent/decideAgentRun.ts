@@ -104,7 +104,11 @@ function decideInstances(facts: Facts, isStopped: boolean): Plan {
     ...plan,
     kills: plan.kills.map((kill) =>
       overdue.includes(kill.task)
-        ? { ...kill, why: `it did not start within ${seconds} s (${kill.task.state.reason})` }
+        ? {
+            ...kill,
+            killCause: undefined,
+            why: `it did not start within ${seconds} s (${kill.task.state.reason})`,
+          }
         : kill,
     ),
     wakeAtMs: earliest([plan.wakeAtMs, ...stuck.map(dueMsOf)]),

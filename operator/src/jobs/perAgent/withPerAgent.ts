@@ -30,7 +30,7 @@ export function withPerAgent(
     demand: plan.demand.filter(({ task }) => owed.size === 0 || owed.has(task.instance)),
     kills: plan.kills.map((kill) =>
       perAgent.surplus.has(kill.task.instance) && kill.intent === 'kill'
-        ? { ...kill, why: SURPLUS }
+        ? { ...kill, killCause: undefined, why: SURPLUS }
         : kill,
     ),
   };

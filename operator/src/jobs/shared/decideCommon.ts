@@ -1,3 +1,4 @@
+import { KILL_WORDS } from '../../../../common/explain/stops.ts';
 import { countedVerb } from '../../../../common/model/countedVerb.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { lazy } from '../../../../common/model/memo.ts';
@@ -7,13 +8,9 @@ import { withoutHopeless } from '../../placement/refusals.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { isStoppedByDeadline } from '../../tasks/containerFacts.ts';
 import { hasLeft } from '../../tasks/discovery.ts';
+import { killCauseOf } from '../../tasks/killCause.ts';
 import { podFailureOf } from '../../tasks/rules/podFailure.ts';
-import {
-  INTENT_STATES,
-  type Intent,
-  SCALED_DOWN,
-  STUCK_REASONS,
-} from '../../tasks/rules/podState.ts';
+import { INTENT_STATES, type Intent, STUCK_REASONS } from '../../tasks/rules/podState.ts';
 import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
 import { decideGangBlocked } from '../gang/decideGangBlocked.ts';
 import { demandOf, newestTasks, slotPodOf } from './decideSlotPlan.ts';
@@ -40,11 +37,16 @@ export interface CommonPlan {
 const KILL_SENTENCES = {
   OtherJob: 'it belongs to an earlier job of the same name',
   Duplicate: 'another task runs the same instance',
-  Surplus: SCALED_DOWN,
   JobStopping: 'the job has ended or is being deleted',
   Lost: 'its node was lost',
   InstanceDone: 'the instance has already finished',
-} as const satisfies Record<KillWhy, string>;
+} as const satisfies Record<Exclude<KillWhy, 'Surplus'>, string>;
+
+/** `over` says why the job has ended, if it has. */
+function reasonFor(why: KillWhy, over: string | undefined): Pick<KillOrder, 'why' | 'killCause'> {
+  if (why === 'Surplus') return { why: KILL_WORDS.ScaledDown(), killCause: 'ScaledDown' };
+  return { why: (why === 'JobStopping' ? over : undefined) ?? KILL_SENTENCES[why] };
+}
 
 /**
  * Decides which Pods of a job to create, kill and release. A job with a fault starts nothing and
@@ -97,7 +99,7 @@ export function decideCommon<Spec, Status>(
       .map((task) => ({
         task,
         intent: 'kill' as const,
-        why: (why === 'JobStopping' ? options.over : undefined) ?? KILL_SENTENCES[why],
+        ...reasonFor(why, options.over),
         // Keep the logs, which show why the job ended.
         keepsLogs: why === 'JobStopping' && !facts.stopping,
       })),
@@ -228,7 +230,7 @@ function begunKills<Spec, Status>(
       : 0;
     const waitMs = intent === 'preempt' ? INTERRUPTED_GANG_EVICTION_MS : INTERRUPTED_KILL_MS;
     const dueMs = sinceMs + graceSeconds * 1000 + waitMs;
-    return [{ task, intent: intent as Intent, why, dueMs }];
+    return [{ task, intent: intent as Intent, why, killCause: killCauseOf(task.pod), dueMs }];
   });
 }
 
@@ -244,11 +246,11 @@ const interruptedScaling = <Spec, Status>(facts: JobFacts<Spec, Status>): Readon
  * A stop for an update, a move, a drain or scaling is taken back if the task still serves. It is then
  * decided again, because the other instances, the template or the new place may have changed.
  */
-const canBeTakenBack = ({ intent, task, why }: KillOrder): boolean =>
+const canBeTakenBack = ({ intent, task, killCause }: KillOrder): boolean =>
   isNotStopping(task) &&
   (intent === 'restart'
     ? task.pod.metadata.annotations?.[ANNOTATION.successor] !== undefined
-    : intent === 'drain' || (why === KILL_SENTENCES.Surplus && task.readySinceMs !== undefined));
+    : intent === 'drain' || (killCause === 'ScaledDown' && task.readySinceMs !== undefined));
 
 /**
  * False if the kubelet is stopping the task, or if the task is being removed from its Services

@@ -1,3 +1,4 @@
+import type { KillCause } from '../../../../common/model/causes/stopCause.ts';
 import type { IndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { JobFault, JobKind, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import type { ProcessProbation } from '../../../../common/model/processes/plan.ts';
@@ -115,6 +116,7 @@ export interface KillOrder {
   readonly task: TaskView;
   readonly intent: Intent;
   readonly why: string;
+  readonly killCause?: KillCause | undefined;
   readonly keepsLogs?: boolean;
   /**
    * Only remove the task from its job's Services for now. `begunKills` stops it once callers have

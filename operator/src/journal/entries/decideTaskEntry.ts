@@ -1,3 +1,4 @@
+import { KILL_WORDS } from '../../../../common/explain/stops.ts';
 import type { TaskState } from '../../../../common/model/taskState.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import { isUnexplainedDeletion } from '../../tasks/endCause.ts';
@@ -6,7 +7,7 @@ import { recordedMessage } from '../../tasks/recordedMessage.ts';
 import { INTENT_STATES, type PodTaskState, UNEXPLAINED } from '../../tasks/rules/podState.ts';
 import { isReachable } from '../../tasks/rules/taskLifecycle.ts';
 import { shownJobOf } from '../../tasks/shownJob.ts';
-import { DELETED_BY_OTHERS, type TaskView } from '../../tasks/taskView.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 
 export interface TaskChange {
   /** Absent when the task is seen for the first time. */
@@ -96,5 +97,5 @@ function entryOf(change: TaskChange, { state, reason, message }: PodTaskState): 
 function whyDeleted({ task, isJobGone = false }: TaskChange): string {
   if (task.pod.guest !== undefined) return 'its Pod was deleted';
   if (task.jobKey === undefined || !isUnexplainedDeletion(task.pod)) return UNEXPLAINED;
-  return isJobGone ? 'its job was deleted' : DELETED_BY_OTHERS;
+  return isJobGone ? 'its job was deleted' : KILL_WORDS.DeletedByOthers();
 }

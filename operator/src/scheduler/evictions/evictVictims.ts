@@ -146,11 +146,12 @@ export class Evictions {
     const openVictims = lazy(() => openVictimsOf(workloads.preempting()));
     const losses = this.#stillDue(batch).map((each) => this.#lossOf(each, openVictims));
     await recordLoss(this.#tools, ...losses);
-    const evict = async ({ order, task, why }: DueEviction): Promise<void> => {
+    const evict = async ({ order, task, record, why }: DueEviction): Promise<void> => {
       const outcome = await killTask(this.#tools, task, {
         cause: 'preemption',
         nowMs: clock.nowMs(),
         why,
+        rule: record.rule,
         annotations: { [ANNOTATION.preemptedBy]: order.record.id },
         hasPassedDryRun: true,
         isWithdrawn: order.isWithdrawn,

@@ -154,8 +154,6 @@ function intendedStateOf({ metadata }: Pod): TaskState | undefined {
 
 /** Default reason for a stopped task whose Pod records no reason. */
 export const UNEXPLAINED = 'Killed';
-/** The reason of the one kill that a job may take back, if it was interrupted before the deletion. */
-export const SCALED_DOWN = 'the job was scaled down, or no longer needs this extra instance';
 
 /** The reason code for a deletion, from the intent annotation. */
 const LEAVING_REASONS: Readonly<Partial<Record<TaskState, Reason>>> = {

@@ -46,6 +46,7 @@ export const TENANT_KEYS: Readonly<Record<string, Values>> = {
   ...each('stop run-for', of(PAST)),
   ...each('overlap', of('true')),
   ...each('intent', of('kill', 'preempt', 'restart')),
+  ...each('kill-cause', of('ScaledDown', 'DeletedByOthers', 'AgentUnreachable')),
   ...each('kill-reason skip-cause parameter-fault changed-by taken-over-from', of('forged')),
   ...each('ended-first program-ended killing', of('main', 'task')),
   ...each('acknowledged acknowledged-health', of('TASK_FINISHED')),

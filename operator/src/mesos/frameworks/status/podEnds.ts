@@ -1,6 +1,6 @@
+import { KILL_WORDS } from '../../../../../common/explain/stops.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { launchFailureOf } from '../../../tasks/containerFacts.ts';
-import { LAUNCH_FAILED_PREFIX } from '../../../tasks/endCause.ts';
 import { willBeWorthKeeping } from '../../../tasks/keptPod.ts';
 import type { PodWriter } from './podWriter.ts';
 
@@ -22,6 +22,6 @@ export function releasePod(writer: Pick<PodWriter, 'request'>, pod: Pod): void {
 export function killIfUnstartable(writer: Pick<PodWriter, 'request'>, pod: Pod): void {
   const why = launchFailureOf(pod);
   if (why === undefined || pod.metadata.deletionTimestamp !== undefined) return;
-  const reason = `${LAUNCH_FAILED_PREFIX}${why}`.slice(0, 1024);
-  writer.request(pod, { kill: { graceSeconds: 0, reason } });
+  const reason = KILL_WORDS.LaunchFailed(why).slice(0, 1024);
+  writer.request(pod, { kill: { graceSeconds: 0, reason, cause: 'LaunchFailed' } });
 }

@@ -1,3 +1,4 @@
+import type { KillCause } from '../../../../../common/model/causes/stopCause.ts';
 import { parseKey } from '../../../../../common/model/keys.ts';
 import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../../../common/model/labels.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
@@ -28,7 +29,11 @@ export interface DesiredPod {
   readonly acknowledged?: { readonly [container: string]: UpdateStep };
   /** The last acknowledged health result of each container. */
   readonly acknowledgedHealth?: { readonly [container: string]: string };
-  readonly kill?: { readonly graceSeconds: number | undefined; readonly reason?: string };
+  readonly kill?: {
+    readonly graceSeconds: number | undefined;
+    readonly reason?: string;
+    readonly cause?: KillCause;
+  };
   /** The Pod is no longer needed: remove its finalizer and delete it. */
   readonly release?: true;
 }
@@ -74,9 +79,11 @@ function annotationsToWrite(pod: Pod, desired: DesiredPod): { readonly [key: str
     if (stored[key] !== verdict) owed[key] = verdict;
   }
   if (desired.kill === undefined || isDeleting(pod) || hasPodEnded(pod)) return owed;
-  const { reason } = desired.kill;
-  if (reason !== undefined && stored[ANNOTATION.killReason] === undefined)
+  const { reason, cause } = desired.kill;
+  if (reason !== undefined && stored[ANNOTATION.killReason] === undefined) {
     owed[ANNOTATION.killReason] = reason;
+    if (cause !== undefined) owed[ANNOTATION.killCause] = cause;
+  }
   // The patch has a resourceVersion precondition, so the annotation reliably lists the containers
   // that had not ended before the kill.
   if (stored[ANNOTATION.killing] === undefined)

@@ -1,3 +1,4 @@
+import { KILL_WORDS } from '../../../../../common/explain/stops.ts';
 import {
   type AgentId,
   agentId,
@@ -8,7 +9,6 @@ import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { Node, Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { MesosTaskState, WireTaskStatus } from '../../../../../common/schema/mesos/event.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
-import { AGENT_UNREACHABLE } from '../../../tasks/endCause.ts';
 import type { Audience } from './audience.ts';
 import { stateFor } from './endings.ts';
 import type { PodWriter } from './podWriter.ts';
@@ -70,7 +70,11 @@ export class Reachability {
     // returns.
     if (!partitionAware && sinceMs !== undefined)
       writer.request(pod, {
-        kill: { graceSeconds: undefined, reason: AGENT_UNREACHABLE },
+        kill: {
+          graceSeconds: undefined,
+          reason: KILL_WORDS.AgentUnreachable(),
+          cause: 'AgentUnreachable',
+        },
       });
     if (!partitionAware && sinceMs === undefined) return;
     deliver(framework, {

@@ -1,3 +1,4 @@
+import { KILL_WORDS } from '../../../../../common/explain/stops.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
 import { killTask } from '../../../tasks/killTask.ts';
 import { isLeaving, type TaskView } from '../../../tasks/taskView.ts';
@@ -81,11 +82,12 @@ async function stopTask(tools: Tools, { waiter, record, move }: OpenMove, task: 
   const { clock, workloads, recorder, protectHolds } = tools;
   const workload = workloads.get(move.job);
   const to = newTaskOf(tools.world, move)?.agent ?? move.to;
-  const why = `moved to ${to} to free capacity for ${waiter.titleOf?.(record.instance) ?? waiter.key} (record ${record.id})`;
+  const title = waiter.titleOf?.(record.instance) ?? waiter.key;
   for (const agent of [record.agent, move.to]) await protectHolds?.(agent);
   const outcome = await killTask(tools, task, {
     cause: 'move',
-    why,
+    killCause: 'Moved',
+    why: KILL_WORDS.Moved({ id: record.id, to, waiter: title }),
     nowMs: clock.nowMs(),
     leavesFirst: workload?.mobilityOf?.(task)?.leavesFirst === true,
     isWithdrawn: () => openPreemptions(workloads, waiter.key).every(({ id }) => id !== record.id),
