@@ -1,6 +1,6 @@
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
 import { POOL_ATTRIBUTE } from '../../../common/model/pools.ts';
-import { type Hold, holdKey, isUsable, PURPOSES } from '../capacity/hold.ts';
+import { type Hold, holdKey, isUsable } from '../capacity/hold.ts';
 
 export interface GangInput {
   readonly pending: readonly PendingTask[];
@@ -27,9 +27,7 @@ export function withoutWaitingGangs({
 }: GangInput): readonly PendingTask[] {
   const members = pending.filter(({ group }) => group.gang !== undefined);
   const usable = Map.groupBy(holds.filter(isUsable), ({ jobKey }) => jobKey);
-  const planned = new Set(
-    holds.filter(({ purpose }) => purpose === PURPOSES.startingGang).map(holdKey),
-  );
+  const planned = new Set(holds.filter(({ purpose }) => purpose.startsGang).map(holdKey));
   const mayUseFreeRoom = ({ group, instance }: PendingTask): boolean =>
     isPinned(group) && !(group.gang?.needsEachPart && planned.has(holdKey({ ...group, instance })));
   const waiting = new Set<PendingTask>();

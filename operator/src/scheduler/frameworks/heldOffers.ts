@@ -12,7 +12,7 @@ import {
   subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
-import { type Hold, isUsable, PURPOSES } from '../../capacity/hold.ts';
+import { type Hold, isUsable } from '../../capacity/hold.ts';
 import type { AcceptedLaunch, OfferAnswer } from '../../offers/types.ts';
 import { FREE_ATTEMPTS } from '../records/decidePause.ts';
 import { MAX_OPEN } from '../records/preemptionRecords.ts';
@@ -84,7 +84,7 @@ export class HeldOffers {
   noteWithdrawn(pending: readonly Demand[]): void {
     const hold = this.list().find(
       ({ purpose, instance }) =>
-        purpose === PURPOSES.preemption &&
+        purpose.evictions === 'begun' &&
         !this.outcomes.has(instance) &&
         pending.every(({ task }) => task.instance !== instance),
     );
@@ -137,7 +137,7 @@ export class HeldOffers {
     { task, hold, agent, role, used, isHeld }: Launched,
   ): Promise<void> {
     const [{ clock }, { version }] = [this.#sources, this.#owner.tasks];
-    const hadVictims = hold?.purpose.source === PURPOSES.preemption.source;
+    const hadVictims = hold?.purpose.evictions !== undefined;
     if (task && isHeld) this.outcomes.set(task.instance, { kind: 'launching' });
     if (hadVictims) this.assumesFromMs = clock.nowMs() + SUPPRESS_MS;
     const { isCreated, added } = await launch.result;

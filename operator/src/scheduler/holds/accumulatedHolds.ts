@@ -105,7 +105,7 @@ export class AccumulatedHolds implements HoldSource {
   /** Returns the `holdKey` of each waiting member of the gangs that have found room. */
   startingKeys(): ReadonlySet<string> {
     const places = this.accumulations(() => false).flatMap((accumulation) => accumulation.places);
-    return new Set(places.filter(({ purpose }) => purpose === PURPOSES.startingGang).map(holdKey));
+    return new Set(places.filter(({ purpose }) => purpose.startsGang).map(holdKey));
   }
 
   addTo(book: HoldBook): void {

@@ -29,7 +29,7 @@ import type { RolePath } from '../../../../common/model/ids.ts';
 import { entryOf, lazy, memoizeInKey } from '../../../../common/model/memo.ts';
 import { resourcesOf, subtract } from '../../../../common/model/resources.ts';
 import { isSameList } from '../../capacity/changes.ts';
-import { type Hold, type HoldTarget, holdKey, PURPOSES } from '../../capacity/hold.ts';
+import { type Hold, type HoldTarget, holdKey } from '../../capacity/hold.ts';
 import { isUsed } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
@@ -259,7 +259,7 @@ export class Holds {
     const isBlocked = ({ jobKey, purpose }: HoldRequest): boolean => {
       const read = () => [workloads.get(jobKey)?.isBlocked];
       // `SuccessorHolds` hears of each change of a workload, so its holds need no poll.
-      const isHeard = purpose.source === PURPOSES.successor.source;
+      const isHeard = purpose.takesOver !== undefined;
       return (isHeard ? read() : entryOf(blocked, jobKey, () => table.poll(read)))[0] === true;
     };
     // A framework's task leaves its pending tasks in the same step as it is launched.

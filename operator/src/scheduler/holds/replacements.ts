@@ -4,7 +4,7 @@ import { MAX_INDEX } from '../../../../common/model/indexRanges.ts';
 import { fits, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { holdKey, PURPOSES } from '../../capacity/hold.ts';
+import { holdKey } from '../../capacity/hold.ts';
 import { quotasOver } from '../../capacity/roleTable.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
@@ -177,7 +177,7 @@ export class Replacements {
     if (replacement === undefined) return 'lost';
     const { old } = replacement;
     this.#countTaken(old);
-    const isInPlace = hold.purpose === PURPOSES.successor && hold.agent === old.agent;
+    const isInPlace = hold.purpose.takesOver === 'all' && hold.agent === old.agent;
     if (!isInPlace || fits(hold.resources, old.resources) || !hasRoom(old.resources)) return 'lost';
     this.all.add({ ...replacement, successor: old, heir: undefined });
     return 'shrunk';

@@ -1,6 +1,5 @@
 import { overlaps, resourcesOf, subtract, sumOf } from '../../../../common/model/resources.ts';
 import { nodeCapacity } from '../../capacity/agents.ts';
-import { PURPOSES } from '../../capacity/hold.ts';
 import { ledgerOf } from '../../capacity/ledger.ts';
 import type { World } from '../../runtime/world.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -17,7 +16,7 @@ export function takesKeptRoom(
 ): boolean {
   const node = nodes.get({ name: guest.agent });
   const kept = requests.filter(
-    ({ agent, purpose }) => agent === guest.agent && purpose.source === PURPOSES.successor.source,
+    ({ agent, purpose }) => agent === guest.agent && purpose.takesOver !== undefined,
   );
   const isSuccessor = kept.some(
     ({ jobKey, instance }) => jobKey === guest.jobKey && instance === guest.instance,

@@ -1,4 +1,4 @@
-import { holdKey, isAssumed, PURPOSES } from '../../capacity/hold.ts';
+import { holdKey, isAssumed } from '../../capacity/hold.ts';
 import { isOfFramework } from '../../tasks/jobOfPod.ts';
 import { isLeaving } from '../../tasks/taskView.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
@@ -10,7 +10,7 @@ import type { PlanTools } from './planTools.ts';
 
 /** True if the hold waits for tasks that run on for a while. A new plan evicts at once, unless it warns. */
 function isDelayed(hold: HoldRequest): boolean {
-  const isNew = isAssumed(hold) || hold.purpose === PURPOSES.plannedPreemption;
+  const isNew = isAssumed(hold) || hold.purpose.evictions === 'planned';
   return hold.victims.some((task) => !isLeaving(task) && (!isNew || isOfFramework(task.pod)));
 }
 

@@ -6,7 +6,7 @@ import { POOL_ATTRIBUTE } from '../../../../common/model/pools.ts';
 import type { CancelTimer } from '../../../../common/ports/clock.ts';
 import { POD_SETS } from '../../../../common/schema/mezzoKinds.ts';
 import type { RoleConsumption } from '../../allocator/types.ts';
-import { type Hold, PURPOSES } from '../../capacity/hold.ts';
+import { type Hold } from '../../capacity/hold.ts';
 import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
 import type { AllocationLoop } from '../../offers/allocationLoop.ts';
 import type { LedgerNews } from '../../offers/ownScheduler.ts';
@@ -129,7 +129,7 @@ export class PoolWaits {
     const { world, clock, consumption } = this.#options;
     // The instance of a job's successor is down, and its update has planned with all pools. A guest's
     // successor exists while the old Pod still stops, and would leave its held room for a later pool.
-    const isSuccessor = holds.some(({ purpose }) => purpose.source === PURPOSES.successor.source);
+    const isSuccessor = holds.some(({ purpose }) => purpose.takesOver !== undefined);
     if (isSuccessor && parseJobKey(group.jobKey).kind !== POD_SETS.kind) return undefined;
     return decidePoolWait(group, {
       choices: this.catalog.choicesOf(group),
