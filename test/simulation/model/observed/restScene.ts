@@ -102,7 +102,8 @@ const sizeOf = (record: PodRecord) => ({ ...record.amounts, cpus: tierCharge(rec
 function readGuest(facts: Facts, job: Job): Partial<SharedJob> {
   const history = historyOf(facts, job);
   const wanted = history.filter(({ pod, endedMs }) => isActive(pod) && endedMs === undefined);
-  const next = wanted.findLast(({ node }) => node === '') ?? wanted.at(-1);
+  const waiting = wanted.filter(({ node }) => node === '');
+  const next = waiting.at(-1) ?? wanted.at(-1);
   const size = next && writtenGangSize(next.pod);
   return {
     // A Pod without a controller is production, so it borrows no guarantee. It preempts only if it says so.
@@ -111,6 +112,7 @@ function readGuest(facts: Facts, job: Job): Partial<SharedJob> {
     instances: wanted.length,
     finished: history.filter(hasFinished).length,
     amounts: next ? sizeOf(next) : job.amounts,
+    waitingSizes: waiting.map(sizeOf),
     ...(job.tier === 'revocable' && { sizes: wanted.map(sizeOf) }),
     gang: size ? { minCount: Number(size) } : undefined,
   };

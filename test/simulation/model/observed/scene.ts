@@ -29,6 +29,8 @@ export interface SharedJob extends Job {
   readonly gang: AdhocJobObject['spec']['gang'];
   /** Set for a part of a gang: the name of that gang. `gang` then has the minimum of the part. */
   readonly partOf?: string | undefined;
+  /** The sizes of a guest's waiting Pods, which differ in a rollout. `amounts` is that of the newest. */
+  readonly waitingSizes?: readonly Amounts[];
   /** The agent of each instance for which room is accumulated, as the operator records it. */
   readonly places: readonly string[];
 }

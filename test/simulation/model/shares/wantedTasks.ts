@@ -136,6 +136,16 @@ function waysOfRequest(scene: Scene, job: SharedJob, waiting: number): Ways {
   return isDeepStrictEqual(most, least) ? [[most]] : [[most], [least]];
 }
 
+/** The newest Pods of a rollout may fit on no node. The older ones that wait are still demand. */
+function waitingOfAnySize(scene: Scene, job: SharedJob, count: number): readonly Tasks[] {
+  const newest = whileWaiting(scene, job, count);
+  if (newest.count > 0 || job.gang || job.waitingSizes === undefined) return [newest];
+  const bySize = Map.groupBy(job.waitingSizes, (amounts) => JSON.stringify(amounts));
+  return Array.from(bySize.values(), (alike) =>
+    whileWaiting(scene, { ...job, amounts: alike[0] ?? {} }, Math.min(count, alike.length)),
+  );
+}
+
 function waysOfJob(scene: Scene, job: SharedJob): Ways {
   if (job.tier === 'revocable') return [[]];
   if (job.framework?.sendsNoRequest) return waysOfAssumedTask(scene, job);
@@ -148,7 +158,9 @@ function waysOfJob(scene: Scene, job: SharedJob): Ways {
     isResizing ? waiting + 1 : waiting,
     followsOthers || mayHoldBack(job) ? 0 : waiting,
   ];
-  return [...new Set(counts)].map((count) => (count > 0 ? [whileWaiting(scene, job, count)] : []));
+  return [...new Set(counts)].map((count) =>
+    count > 0 ? waitingOfAnySize(scene, job, count) : [],
+  );
 }
 
 /** Whether the minimums of all parts surely fit in an empty pool, within the limits. Large parts go first. */
