@@ -1,3 +1,4 @@
+import { hasCode } from '../../../../common/model/causes/storedWaitCause.ts';
 import { copiesIn } from '../facts/amounts.ts';
 import {
   type Cluster,
@@ -110,7 +111,9 @@ export const reportsKeptVictim = (cluster: Cluster, job: Job, victims: readonly 
   victims.some((pod) => isKeptWithinShare(cluster, job, pod, victims));
 
 export const reportsBudget = ({ status }: Job): boolean =>
-  status.pending?.summary.includes('blocked by PodDisruptionBudget') === true;
+  (status.pending?.causes ?? []).some(
+    (cause) => hasCode(cause, 'PreemptionBlocked') && cause.detail === 'DisruptionBudget',
+  );
 
 /** Whether only their grades decide between the tasks of two jobs. */
 export const arePeers = (job: Job, other: Job | undefined): boolean =>

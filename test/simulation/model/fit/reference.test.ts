@@ -7,6 +7,8 @@ import type { Agent, Cluster, Job, LivePod, PreemptionRecord } from '../observed
 import { judgeAccumulation } from './accumulated.ts';
 import { freeRoom, legalPreemption } from './reference.ts';
 
+type Cause = NonNullable<NonNullable<Job['status']['pending']>['causes']>[number];
+
 const agent = (name: string, more: Partial<Agent> = {}): Agent => ({
   name,
   labels: { host: name, zone: 'a' },
@@ -252,7 +254,13 @@ test.each<[string, number, boolean]>([
   ['HeldForThisJob', 1, false],
 ])('the cause %s for a task of %d CPUs is %s', (cause, cpus, isTrue) => {
   const heldBack = [{ check: 'Insufficient:cpus', cause, agents: 1 }];
-  const pending = { instances: 1, since: '', summary: '', heldBack };
+  const pending = {
+    instances: 1,
+    since: '',
+    summary: '',
+    causes: [{ code: 'NoNodeFits' }],
+    heldBack,
+  };
   const cluster = whileAccumulating(job('small', { amounts: { cpus }, status: { pending } }));
   const messages = judgeReasons(cluster).map(({ message }) => message);
   expect(messages.filter((message) => message.includes('small reports'))).toEqual(
@@ -280,6 +288,10 @@ test.each<[string, Partial<Job>, Partial<Agent>, string[]]>([
 
 const BY_BUDGET = 'preemption is blocked by PodDisruptionBudget apps/low';
 const BY_SHARE = 'preemption is blocked by a Pod that is within the fair share of role ops';
+const CAUSES: Record<string, Cause> = {
+  [BY_BUDGET]: { code: 'PreemptionBlocked', detail: 'DisruptionBudget' },
+  [BY_SHARE]: { code: 'PreemptionBlocked', detail: 'EssentialPods' },
+};
 const NO_PREEMPTION = 'no preemption against Insufficient';
 
 // `urgent` must evict `low` on n1, or the only Pod of the guest `ops` on n2.
@@ -291,7 +303,8 @@ test.each([
   { summary: 'no agent fits', budgetsFor: ['low'], isCovered: true, kinds: [NO_PREEMPTION] },
   { summary: BY_SHARE, budgetsFor: ['low', 'ops'], isCovered: true, kinds: ['the budget is not named'] },
 ])('"$summary" with budgets for $budgetsFor, covered $isCovered, gives $kinds', (row) => {
-  const pending = { instances: 1, since: '', summary: row.summary, heldBack: [] };
+  const causes = [CAUSES[row.summary] ?? { code: 'NoNodeFits' }];
+  const pending = { instances: 1, since: '', summary: row.summary, causes, heldBack: [] };
   const guest = { ...OPS, isGuest: true, isUnnamed: true, needed: 1 };
   const cluster: Cluster = {
     agents: [agent('n1'), agent('n2')],
@@ -312,7 +325,8 @@ test.each([true, false])(
     const pending = {
       instances: 1,
       since: '',
-      summary: 'preemption pauses until 12:00',
+      summary: '',
+      causes: [{ code: 'PreemptionPaused' }],
       heldBack: [],
     };
     const findings = judgeReasons(
@@ -321,3 +335,21 @@ test.each([true, false])(
     expect(findings.some(({ kind }) => kind === '"preemption pauses" is false')).toBe(!isPaused);
   },
 );
+
+test.each<[Cause, string]>([
+  [{ code: 'RoleLimit', role: 'eng' }, 'at its limit'],
+  [{ code: 'TierLimit', role: 'eng' }, 'limits tier'],
+  [{ code: 'LargerThanNodes' }, 'all of them even when empty'],
+  [{ code: 'NodesTooSmall', count: 1 }, 'too small'],
+  [{ code: 'WaitsForTurn' }, 'waiting for its turn'],
+  [{ code: 'StoppingVictims' }, 'being stopped'],
+  [{ code: 'NodesRefuse', detail: 'HeldForGuarantee:db' }, 'guaranteed to role'],
+  [{ code: 'ReservingCapacity', nodes: ['n2'] }, 'room is being gathered'],
+  [{ code: 'NoLowerRank' }, 'preemption would not help'],
+  [{ code: 'RoleMayNotPreempt' }, 'other tasks might free capacity'],
+])('the cause %j is false for a job that only lacks a preemption', (cause, claim) => {
+  const pending = { instances: 1, since: '', summary: '', causes: [cause] };
+  const urgent = job('urgent', { tier: 'production', status: { pending } });
+  const cluster = { ...whileAccumulating(urgent), jobs: [LOW, OPS, urgent], pods: FULL };
+  expect(judgeReasons(cluster).map(({ kind }) => kind)).toEqual([`"${claim}" is false`]);
+});

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { hasCode } from '../../../../common/model/causes/storedWaitCause.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 import { isSilent } from '../../frameworkJobs.ts';
 import { isWithin, sum } from '../facts/amounts.ts';
@@ -113,8 +114,9 @@ function whileWaiting(scene: Scene, job: SharedJob, waiting: number): Tasks {
 
 /** Only its status shows that a job pauses or avoids nodes. That claim adds a reading, and removes none. */
 const mayHoldBack = ({ status }: SharedJob): boolean =>
-  /backing off|next try|avoided/.test(status.pending?.summary ?? '') ||
-  status.conditions?.some(({ reason }) => reason === 'GangBackOff') === true;
+  (status.pending?.causes ?? []).some(
+    (cause) => hasCode(cause, 'BackingOff', 'NextTry') || cause.detail === 'TaskFailed',
+  ) || status.conditions?.some(({ reason }) => reason === 'GangBackOff') === true;
 
 /** The ways in which some waiting tasks may count, from the most to the least. Specs and Pods do not always tell. */
 type Ways = readonly (readonly Tasks[])[];

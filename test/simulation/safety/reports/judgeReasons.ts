@@ -1,3 +1,5 @@
+import { hasCode, type StoredWaitCause } from '../../../../common/model/causes/storedWaitCause.ts';
+import type { WaitCause } from '../../../../common/model/causes/waitCause.ts';
 import { parseQuantity } from '../../../../common/schema/quantity.ts';
 import type { Resource } from '../../model/facts/amounts.ts';
 import type { Finding } from '../../model/finding.ts';
@@ -23,8 +25,15 @@ import {
 } from '../../model/observed/cluster.ts';
 import { isCheckTrue, isTooSmall } from './heldBackChecks.ts';
 
-/** A statement that a summary may contain. `isTrue` receives the groups of the pattern. */
+/** What the causes with these codes claim. */
 interface Claim {
+  readonly name: string;
+  readonly codes: readonly WaitCause['code'][];
+  readonly isTrue: (cluster: Cluster, job: Job, cause: StoredWaitCause) => boolean;
+}
+
+/** A claim whose facts are stored only in the summary. `isTrue` receives the groups of the pattern. */
+interface WordedClaim {
   readonly name: string;
   readonly pattern: RegExp;
   readonly isTrue: (cluster: Cluster, job: Job, ...groups: string[]) => boolean;
@@ -37,27 +46,36 @@ const hasFault = (cluster: Cluster, job: Job, code: string): boolean =>
 const blockingBudgets = (cluster: Cluster, job: Job): readonly string[] =>
   [...waysToMakeRoom(cluster, job)].flatMap(({ victims }) => refusingBudgets(cluster, victims));
 
-const BLOCKED = /preemption is blocked by PodDisruptionBudget ([\w-]+\/[\w-]+)/;
-
-/** Whether the summary blames a limit, and omits the Reservations that count against it. */
-const omitsReservations = (cluster: Cluster, summary: string): boolean =>
-  [...summary.matchAll(/role (\S+) is at its limit: (\w+) limit/g)].some(
-    ([, role = '', resource = '']) =>
-      reservedFor(cluster, role, resource as Resource) > 0 &&
-      !summary.includes(` ${resource} for role ${role} and its sub-roles`),
-  );
-
-const GUARANTEED: Claim = {
-  name: 'guaranteed to role',
-  pattern: /guaranteed to role ([\w/]+)/,
-  isTrue: (cluster, job, role) => hasFault(cluster, job, `HeldForGuarantee:${role}`),
+const NAMED_BUDGET: WordedClaim = {
+  name: 'blocked by PodDisruptionBudget',
+  pattern: /preemption is blocked by PodDisruptionBudget ([\w-]+\/[\w-]+)/,
+  isTrue: (cluster, job, budget = '') => blockingBudgets(cluster, job).includes(budget),
 };
+
+/** Whether the report blames a limit for the cluster, and omits the Reservations that count against it. */
+function omitsReservations(cluster: Cluster, causes: readonly StoredWaitCause[]): boolean {
+  const inCluster = causes.filter(({ pool }) => pool === undefined);
+  const named = inCluster.filter((cause) => hasCode(cause, 'ReservationsCount'));
+  return inCluster
+    .filter((cause) => hasCode(cause, 'RoleLimit'))
+    .some(({ role = '', excesses }) => {
+      const resource = excesses?.[0]?.resource as Resource;
+      return (
+        reservedFor(cluster, role, resource) > 0 &&
+        !named.some((cause) => cause.role === role && cause.detail === resource)
+      );
+    });
+}
 
 /** The text after these words describes the cluster without the possible victims. */
 const WITHOUT_VICTIMS = 'even without the tasks that it may preempt';
 
-const CLAIMS_WITHOUT_VICTIMS: readonly Claim[] = [
-  GUARANTEED,
+const CLAIMS_WITHOUT_VICTIMS: readonly WordedClaim[] = [
+  {
+    name: 'guaranteed to role',
+    pattern: /guaranteed to role ([\w/]+)/,
+    isTrue: (cluster, job, role) => hasFault(cluster, job, `HeldForGuarantee:${role}`),
+  },
   {
     name: 'too little free',
     pattern: /too little (\w+) free/,
@@ -76,19 +94,64 @@ const CLAIMS_WITHOUT_VICTIMS: readonly Claim[] = [
 const CLAIMS: readonly Claim[] = [
   {
     name: 'at its limit',
-    pattern: /role (\S+) is at its limit/,
-    isTrue: (cluster, job, role) => hasFault(cluster, job, `RoleLimit:${role}`),
+    codes: ['RoleLimit'],
+    isTrue: (cluster, job, { role }) => hasFault(cluster, job, `RoleLimit:${role}`),
   },
+  {
+    name: 'limits tier',
+    codes: ['TierLimit', 'LargerThanTierLimit'],
+    isTrue: (cluster, job, { role }) => hasFault(cluster, job, `TierLimit:${role}`),
+  },
+  {
+    name: 'all of them even when empty',
+    codes: ['LargerThanNodes'],
+    isTrue: ({ agents }, job) => agents.every((agent) => isTooSmall(job, agent)),
+  },
+  {
+    name: 'too small',
+    codes: ['NodesTooSmall'],
+    isTrue: ({ agents }, job, { count }) =>
+      agents.filter((agent) => isTooSmall(job, agent)).length === count,
+  },
+  {
+    name: 'waiting for its turn',
+    codes: ['WaitsForTurn'],
+    isTrue: (cluster, job) => freeRoom(cluster, job) !== undefined,
+  },
+  {
+    name: 'being stopped',
+    codes: ['StoppingVictims'],
+    isTrue: ({ pods }, job) =>
+      (job.status.preemptions ?? [])
+        .filter(isOpen)
+        .flatMap(({ victims }) => victims)
+        .some(({ uid }) => pods.some((pod) => pod.uid === uid && pod.state === 'terminating')),
+  },
+  {
+    name: 'preemption pauses',
+    codes: ['PreemptionPaused'],
+    isTrue: (_cluster, job) => job.isPaused === true,
+  },
+  {
+    name: 'guaranteed to role',
+    codes: ['NodesRefuse', 'OwnNodeRefuses', 'AlsoGuaranteed'],
+    isTrue: (cluster, job, { detail = '' }) =>
+      !detail.startsWith('HeldForGuarantee:') || hasFault(cluster, job, detail),
+  },
+  {
+    name: 'room is being gathered',
+    codes: ['ReservingCapacity'],
+    isTrue: (_cluster, job, { nodes = [] }) =>
+      nodes.every((node) => accumulatesOn(job).includes(node)),
+  },
+];
+
+const WORDED_AMOUNTS: readonly WordedClaim[] = [
   {
     name: 'Reservations keep',
     pattern: /Reservations \(.*?\) keep (\S+) (\S+) for role (\S+)/,
     isTrue: (cluster, _job, ...[amount = '', resource = '', role = '']) =>
       reservedFor(cluster, role, resource as Resource) === parseQuantity(resource, amount),
-  },
-  {
-    name: 'limits tier',
-    pattern: /limits tier \w+ of role (\S+)/,
-    isTrue: (cluster, job, role) => hasFault(cluster, job, `TierLimit:${role}`),
   },
   {
     name: 'even when empty',
@@ -98,42 +161,6 @@ const CLAIMS: readonly Claim[] = [
         ({ allocatable }) =>
           (allocatable[name as Resource] ?? 0) < (parseQuantity(name, amount) ?? 0),
       ),
-  },
-  {
-    name: 'all of them even when empty',
-    pattern: /no node has all of .* even when empty/,
-    isTrue: ({ agents }, job) => agents.every((agent) => isTooSmall(job, agent)),
-  },
-  {
-    name: 'too small',
-    pattern: /(\d+) nodes? (?:is|are) too small/,
-    isTrue: ({ agents }, job, count) =>
-      agents.filter((agent) => isTooSmall(job, agent)).length === Number(count),
-  },
-  {
-    name: 'waiting for its turn',
-    pattern: /waiting for its turn/,
-    isTrue: (cluster, job) => freeRoom(cluster, job) !== undefined,
-  },
-  {
-    name: 'being stopped',
-    pattern: /being stopped/,
-    isTrue: ({ pods }, job) =>
-      (job.status.preemptions ?? [])
-        .filter(isOpen)
-        .flatMap(({ victims }) => victims)
-        .some(({ uid }) => pods.some((pod) => pod.uid === uid && pod.state === 'terminating')),
-  },
-  {
-    name: 'preemption pauses',
-    pattern: /preemption pauses/,
-    isTrue: (_cluster, job) => job.isPaused === true,
-  },
-  GUARANTEED,
-  {
-    name: 'room is being gathered',
-    pattern: /capacity is being reserved on ([\w-]+)/,
-    isTrue: (_cluster, job, agent = '') => accumulatesOn(job).includes(agent),
   },
 ];
 
@@ -155,17 +182,12 @@ function wouldEvict(cluster: Cluster, job: Job): boolean {
 const CLAIMS_ABOUT_PREEMPTION: readonly Claim[] = [
   {
     name: 'preemption would not help',
-    pattern: /preemption would not help/,
+    codes: ['NoNodeEvenWhenEmpty', 'ObstaclesRemain', 'TooLittleWouldComeFree', 'NoLowerRank'],
     isTrue: (cluster, job) => waysToMakeRoom(cluster, job).next().done === true,
   },
   {
-    name: 'blocked by PodDisruptionBudget',
-    pattern: BLOCKED,
-    isTrue: (cluster, job, budget = '') => blockingBudgets(cluster, job).includes(budget),
-  },
-  {
     name: 'other tasks might free capacity',
-    pattern: /other tasks might free capacity/,
+    codes: ['RoleMayNotPreempt', 'TaskNeverPreempts'],
     isTrue: (cluster, job) => !job.mayPreempt && wouldEvict(cluster, { ...job, mayPreempt: true }),
   },
 ];
@@ -207,20 +229,27 @@ function largestVictimSets(cluster: Cluster, job: Job): readonly (readonly LiveP
 function faultsOfReport(cluster: Cluster, job: Job): readonly Fault[] {
   const { pending } = job.status;
   if (pending === undefined) return [{ kind: 'no reason is given' }];
+  const { causes = [] } = pending;
+  if (causes.length === 0) return [{ kind: 'no cause is stored' }];
   const [present = '', hypothetical = ''] = pending.summary.split(WITHOUT_VICTIMS);
-  const [held, searched] = [withHoldsOfOthers(cluster, job), withHoldsAgainst(cluster, job)];
+  const held = withHoldsOfOthers(cluster, job);
+  const searched = withHoldsAgainst(cluster, job);
   const [falseWithoutVictims = []] = (hypothetical ? largestVictimSets(cluster, job) : [])
     .map((victims) =>
-      falseClaims(CLAIMS_WITHOUT_VICTIMS, hypothetical, without(searched, victims), job),
+      falseWords(CLAIMS_WITHOUT_VICTIMS, hypothetical, without(searched, victims), job),
     )
     .toSorted((left, right) => left.length - right.length);
   const isBudgetMissing =
-    job.tier === 'production' && !BLOCKED.test(pending.summary) && waitsForBudget(searched, job);
+    job.tier === 'production' &&
+    !NAMED_BUDGET.pattern.test(pending.summary) &&
+    waitsForBudget(searched, job);
   const kinds = [
-    ...falseClaims(CLAIMS, present, held, job),
-    ...falseClaims(CLAIMS_ABOUT_PREEMPTION, present, searched, job),
+    ...falseClaims(CLAIMS, causes, held, job),
+    ...falseWords(WORDED_AMOUNTS, present, held, job),
+    ...falseClaims(CLAIMS_ABOUT_PREEMPTION, causes, searched, job),
+    ...falseWords([NAMED_BUDGET], present, searched, job),
     ...falseWithoutVictims.map((fault) => `${fault} without the victims`),
-    ...(omitsReservations(cluster, present) ? ['a Reservation is not named'] : []),
+    ...(omitsReservations(cluster, causes) ? ['a Reservation is not named'] : []),
     ...(isBudgetMissing ? ['the budget is not named'] : []),
   ];
   return [...kinds.map((kind) => ({ kind })), ...falseRows(held, job)];
@@ -244,6 +273,18 @@ function falseRows(cluster: Cluster, job: Job): readonly Fault[] {
 
 const falseClaims = (
   claims: readonly Claim[],
+  causes: readonly StoredWaitCause[],
+  cluster: Cluster,
+  job: Job,
+): string[] =>
+  claims
+    .filter(({ codes, isTrue }) =>
+      causes.some((cause) => hasCode(cause, ...codes) && !isTrue(cluster, job, cause)),
+    )
+    .map(({ name }) => `"${name}" is false`);
+
+const falseWords = (
+  claims: readonly WordedClaim[],
   text: string,
   cluster: Cluster,
   job: Job,
