@@ -1,5 +1,4 @@
 import { expect, test } from '@jest/globals';
-import { inFrameworkWords } from '../../common/model/frameworkWords.ts';
 import type { Sharing } from '../../common/model/sharing.ts';
 import { FEED_COLUMNS } from '../../common/schema/http/feed.ts';
 import {
@@ -10,7 +9,6 @@ import {
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../common/schema/mezzoKinds.ts';
-import { SENTENCES } from '../../operator/src/placement/vetoes.ts';
 import { PretendFramework } from '../support/pretendFramework.ts';
 import { plainWorld } from './exampleWorld.ts';
 
@@ -187,11 +185,6 @@ test('advises no larger agent for an idle framework', async () => {
     expect.stringContaining('set spec.taskSize'),
     expect.stringContaining('other work may rescind offers'),
   ]);
-});
-
-test('no veto speaks of a job, and names stay as they are', () => {
-  expect(inFrameworkWords(Object.values(SENTENCES).join())).not.toMatch(/job|instance/);
-  expect(inFrameworkWords('role job on instance-1')).toBe('role job on instance-1');
 });
 
 test('names the share if a task is beyond it', async () => {

@@ -85,7 +85,12 @@ describe('in a busy cluster, mezzo job why', () => {
     await clock.advance(2_000);
     const { text, data } = await why('run');
     expect(text).toMatch(NO_ROOM);
-    expect(data).toContainEqual(expect.objectContaining({ type: 'Succeeded', status: 'Unknown' }));
+    const causes = expect.arrayContaining([
+      { code: 'NodesRefuse', detail: 'Insufficient:cpus', count: 1 },
+    ]);
+    expect(data).toContainEqual(
+      expect.objectContaining({ type: 'Succeeded', status: 'Unknown', causes }),
+    );
     expect(stored()).toBeUndefined();
 
     await clock.runUntil(() => stored() !== undefined, 30_000);
@@ -149,7 +154,8 @@ describe('in a busy cluster, mezzo job why', () => {
       const cluster = new ClusterInMemory({ api, url }, 'apps');
       const { text, data } = await why('web', cluster);
       expect(text).toContain(world.why('web'));
-      expect(data).toEqual(world.serviceStatus('web').conditions);
+      const { conditions: [main, ...others] = [], pending } = world.serviceStatus('web');
+      expect(data).toEqual([{ ...main, causes: pending?.causes }, ...others]);
       expect((await why('job/train', cluster)).text).toMatch(NO_ROOM);
       expect(notes).toBe(LATE + LATE);
     },

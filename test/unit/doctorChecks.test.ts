@@ -6,9 +6,7 @@ import type { Facts } from '../../cli/src/doctor/facts.ts';
 import { podFactOf } from '../../cli/src/doctor/podFact.ts';
 import type { Grant } from '../../cli/src/doctor/rbac.ts';
 import { contentsOf } from '../../cli/src/doctor/releaseContents.ts';
-import { howToTurnOn } from '../../common/explain/waits/shareWording.ts';
-import { suggestPool } from '../../common/model/pools.ts';
-import { WAITING_IS_FUTILE } from '../../common/model/sharing.ts';
+import type { WaitCause } from '../../common/model/causes/waitCause.ts';
 import { BATCH_JOBS } from '../../common/schema/kubeKinds.ts';
 import { largerThanAll, moreThanEverLent } from '../../operator/src/placement/tooLarge.ts';
 import {
@@ -24,6 +22,7 @@ import {
   work,
 } from '../support/doctorFacts.ts';
 import { ownedPod } from '../support/ownedPod.ts';
+import { anyCause, PROBLEM_CAUSES, pendingFor } from '../support/waits.ts';
 
 const reportOn = (change: Partial<Facts>) =>
   decideReport({ facts: { ...HEALTHY, ...change }, unread: {} });
@@ -34,13 +33,24 @@ const condition = (text: string, message = '') => {
   const [type = '', status = '', reason = ''] = text.split(' ');
   return [{ type, status, reason, message }];
 };
-const waiting = (minutes: number, summary = 'no capacity') => ({
-  pending: { since: new Date(NOW_MS - minutes * 60_000).toISOString(), summary },
+const waiting = (minutes: number, cause = anyCause('no capacity')) => ({
+  pending: { since: new Date(NOW_MS - minutes * 60_000).toISOString(), ...pendingFor(cause) },
 });
 const ABOVE_LENDING = moreThanEverLent([{ mostLentCpu: 2_000 }], { cpus: 3_000 });
 const ABOVE_NODES = largerThanAll([{ mem: 2 ** 30 }], { mem: 2 ** 31 });
-const revocable = (summary: string | undefined) => ({
-  work: [work({ ...waiting(1, summary), tier: 'revocable' })],
+const BLOCKED_BY_ESSENTIAL: WaitCause = {
+  code: 'PreemptionBlocked',
+  blocker: {
+    kind: 'EssentialPods',
+    pod: 'db-0',
+    namespace: 'lab',
+    why: 'owns other Pods',
+    remedy: 'labelNamespace',
+  },
+  rules: ['FairShare'],
+};
+const revocable = (cause: WaitCause | undefined) => ({
+  work: [work({ ...waiting(1, cause), tier: 'revocable' })],
 });
 const agents = (reason: string) => ({
   agents: condition(`Ready False ${reason}`).map((ready) => ({ name: 'node-1', ready })),
@@ -182,10 +192,7 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['MisspeltSetting', lab({ labels: { 'mezzo.dev/tier': 'production' } })],
   ['MisspeltSetting', lab({ annotations: { 'mezzo.dev/tier': 'preemptable' } })],
   ['MisspeltSetting', lab({ labels: { 'mezzo.dev/tiers': 'preemptible' } })],
-  [
-    'EssentialPodsKeepRoom',
-    { pods: [], work: [work(waiting(30, 'blocked by Pods that are essential'))] },
-  ],
+  ['EssentialPodsKeepRoom', { pods: [], work: [work(waiting(30, BLOCKED_BY_ESSENTIAL))] }],
   ['OutOfReach', { work: [work({ kind: 'ServiceJob', namespace: 'other' })] }],
   ['NamespaceWithoutRole', { pods: [pod({ namespace: 'default' })] }],
   ['UnknownNamespace', { roles: [role({ namespaces: ['shop', 'shpo'] })] }],
@@ -204,22 +211,22 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
       work: [work({ ...waiting(60), conditions: condition('Ready False RoleNotFound') })],
     },
   ],
-  [
-    'ReclaimOff',
-    { work: [work(waiting(1, howToTurnOn({ parent: undefined, isGuaranteed: false })))] },
-  ],
+  ['ReclaimOff', { work: [work(waiting(1, PROBLEM_CAUSES.ReclaimOff))] }],
   ['NeverFits', revocable(ABOVE_LENDING)],
   ['NeverFits', revocable(ABOVE_NODES)],
   ['NeverFits', revocable(moreThanEverLent([{ mostLentCpu: 0 }], { cpus: 1 }))],
-  ['NeverFits', { work: [work({ ...waiting(30, WAITING_IS_FUTILE), tier: 'production' })] }],
-  ['PoolWouldHelp', { work: [work({ ...waiting(30, suggestPool('model')), tier: 'production' })] }],
+  ['NeverFits', { work: [work({ ...waiting(30, PROBLEM_CAUSES.NeverFits), tier: 'production' })] }],
+  [
+    'PoolWouldHelp',
+    { work: [work({ ...waiting(30, PROBLEM_CAUSES.PoolWouldHelp), tier: 'production' })] },
+  ],
   ['PoolWithoutNodes', { quotas: [quota({}, condition('Ready False PoolNotFound'))] }],
   ['PoolWithoutNodes', { quotas: [quota({}, condition('Ready True PoolEmpty'))] }],
   [
     'PoolWithoutNodes',
     { pools: [{ ...quota({}, condition('Ready True NoNodesYet')), spec: {} } as never] },
   ],
-  ['PoolWithoutNodes', { work: [work(waiting(1, 'pool gpu/t4 has no nodes'))] }],
+  ['PoolWithoutNodes', { work: [work(waiting(1, PROBLEM_CAUSES.PoolWithoutNodes))] }],
   [
     'QuotaWithoutNode',
     {
@@ -228,7 +235,13 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
         work(waiting(5)),
         work({
           title: 'Job shop/small',
-          ...waiting(1, 'role shop has 3 cpus reserved for other waiting tasks'),
+          ...waiting(1, {
+            code: 'HeldForOthers',
+            role: 'shop',
+            resource: 'cpus',
+            held: 3000,
+            largestHolder: undefined,
+          }),
         }),
       ],
     },
@@ -314,7 +327,14 @@ test.each<[string, Partial<Facts>]>([
   ['a ServiceJob that has just been created', serviceJob(waiting(1))],
   ['a ServiceJob that is scaled to 0', serviceJob({})],
   ['a revocable service', serviceJob({ ...waiting(9), tier: 'revocable' })],
-  ['revocable work that waits for idle CPU', revocable('2 nodes offer too little')],
+  [
+    'revocable work that waits for idle CPU',
+    revocable({
+      code: 'NodesRefuse',
+      count: 2,
+      veto: { code: 'InsufficientRevocable', detail: 'cpus' },
+    }),
+  ],
   ['work for which an autoscaler may add a larger node', { work: [work(waiting(1, ABOVE_NODES))] }],
   ['a service outside Mezzo', replicas(['waits 9'], { namespace: 'other' })],
   ['a batch Pod that waits', replicas(['waits 9'], { restartPolicy: 'Never' })],
@@ -451,7 +471,7 @@ test.each([
   [['ready 60', 'waits 3 new'], /RolloutStuck.*shop\/web: role shop is at its limit.*raise the/s],
   [['crashes 1'], /ServiceDown.*shop\/web: Pod web-0 is not ready: CrashLoopBackOff/s],
 ])('names the cause for the Pods %j', (states, text) => {
-  const sets = [work(waiting(3, 'role shop is at its limit'))];
+  const sets = [work(waiting(3, anyCause('role shop is at its limit')))];
   expect(describeReport(reportOn({ ...replicas(states), work: sets }))).toMatch(text);
 });
 

@@ -1,11 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { CHECKS, decideReport } from '../../cli/src/doctor/decideReport.ts';
 import type { Facts } from '../../cli/src/doctor/facts.ts';
-import { suggestPool } from '../../common/model/pools.ts';
+import type { WaitCause } from '../../common/model/causes/waitCause.ts';
 import { ORDINARY_REASONS } from '../../common/model/problems/ordinaryReasons.ts';
 import { problemsIn } from '../../common/model/problems/problemOf.ts';
 import { PROBLEM_RULES } from '../../common/model/problems/problemTable.ts';
-import { ARE_ESSENTIAL, NOT_TAKEN_BACK, WAITING_IS_FUTILE } from '../../common/model/sharing.ts';
 import type { FeedRows } from '../../common/schema/http/feed.ts';
 import { NAMESPACES } from '../../common/schema/kubeKinds.ts';
 import { POD_SETS, ROLES } from '../../common/schema/mezzoKinds.ts';
@@ -20,6 +19,7 @@ import { HEALTHY, NOW_MS, quota, role, work } from '../support/doctorFacts.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { OperatorWorld } from '../support/operatorWorld.ts';
 import { namespaceIn, ownedPod } from '../support/ownedPod.ts';
+import { anyCause, PROBLEM_CAUSES, pendingFor } from '../support/waits.ts';
 
 // What `mezzo job why` or `mezzo doctor` calls a problem is one on the console's overview too.
 
@@ -129,9 +129,10 @@ function ofJob(kind: 'ServiceJob' | 'AdhocJob', status: object, more: object = {
   return [{ work: [work({ kind, ...status, ...more })] }, overview({ jobs: [row] })];
 }
 
-const waits = (summary: string, minutes = 1) => ({
+const NO_CAPACITY = anyCause('no capacity');
+const waits = (causes: readonly WaitCause[], minutes = 1) => ({
   counts: { pending: 1 },
-  pending: { since: ago(minutes), summary, heldBack: [] },
+  pending: { since: ago(minutes), ...pendingFor(...causes), heldBack: [] },
 });
 
 function ofHealth(change: Partial<Facts['health']>): Scene {
@@ -177,12 +178,15 @@ const SHARED: { readonly [check: string]: readonly [title: string, scene: Scene]
     'Refused',
     ofJob('AdhocJob', { conditions: conditions('Succeeded Unknown RoleNotFound') }),
   ],
-  ReclaimOff: ['Waits', ofJob('AdhocJob', waits(NOT_TAKEN_BACK))],
-  EssentialPodsKeepRoom: ['Waits', ofJob('AdhocJob', waits(ARE_ESSENTIAL))],
-  NeverFits: ['Waits', ofJob('AdhocJob', waits(WAITING_IS_FUTILE), { tier: 'revocable' })],
-  PoolWouldHelp: ['Waits', ofJob('AdhocJob', waits(`no capacity; ${suggestPool('model')}`))],
-  WorkStarves: ['Waits', ofJob('AdhocJob', waits('no capacity', 31), { tier: 'production' })],
-  ServiceDown: ['Waits', ofJob('ServiceJob', waits('no capacity'))],
+  ReclaimOff: ['Waits', ofJob('AdhocJob', waits([PROBLEM_CAUSES.ReclaimOff]))],
+  EssentialPodsKeepRoom: [
+    'Waits',
+    ofJob('AdhocJob', waits([PROBLEM_CAUSES.EssentialPodsKeepRoom])),
+  ],
+  NeverFits: ['Waits', ofJob('AdhocJob', waits([PROBLEM_CAUSES.NeverFits]), { tier: 'revocable' })],
+  PoolWouldHelp: ['Waits', ofJob('AdhocJob', waits([NO_CAPACITY, PROBLEM_CAUSES.PoolWouldHelp]))],
+  WorkStarves: ['Waits', ofJob('AdhocJob', waits([NO_CAPACITY], 31), { tier: 'production' })],
+  ServiceDown: ['Waits', ofJob('ServiceJob', waits([NO_CAPACITY]))],
   RolloutStuck: [
     'Rollout stuck',
     [
@@ -287,7 +291,7 @@ test.each<[string, FeedRows['jobs'], readonly string[]]>([
     service({ conditions: conditions('Ready False UpdateHeld'), update: { startedAt: ago(1) } }),
     [],
   ],
-  ['a batch job that has waited for a minute', batch(waits('no capacity')), []],
+  ['a batch job that has waited for a minute', batch(waits([NO_CAPACITY])), []],
 ])('the overview for %s', (_name, row, titles) => {
   expect(overview({ jobs: [row] })).toEqual(titles);
 });

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { ADMISSION_GATE } from '../../../common/model/guest.ts';
 import { ownedPod } from '../../../test/support/ownedPod.ts';
+import { pendingFor } from '../../../test/support/waits.ts';
 import { Cluster } from '../cluster.ts';
 import { WHY_COMMAND } from '../job/whyCommand.ts';
 
@@ -114,7 +115,7 @@ test.each(['Job', 'AdhocJob'])(
       {
         name: 'last',
         cpu: '1',
-        summary: 'at least 10 equal jobs of its namespace are ahead of it',
+        ...pendingFor({ code: 'BehindBacklog', count: 10, awaited: ['limit'] }),
       },
     ];
     const jobs = rows.map(({ name, cpu, ...pending }) => ({

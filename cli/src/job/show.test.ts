@@ -1,34 +1,44 @@
 import { expect, test } from '@jest/globals';
+import type { WaitCause } from '../../../common/model/causes/waitCause.ts';
+import { anyCause, pendingFor } from '../../../test/support/waits.ts';
 import type { JobObject } from '../objects.ts';
 import { describeJob, explainJob } from './show.ts';
 
-const job = (message: string, summary?: string): JobObject => ({
+const job = (message: string, causes?: readonly WaitCause[]): JobObject => ({
   kind: 'ServiceJob',
   metadata: { name: 'web' },
   spec: { role: 'shop' },
   status: {
     conditions: [{ type: 'Ready', status: 'False', reason: 'X', message }],
-    ...(summary === undefined ? {} : { pending: { instances: 2, summary } }),
+    ...(causes && { pending: { instances: 2, ...pendingFor(...causes) } }),
   },
 });
 
-test.each([
+test.each<[string, string, readonly WaitCause[] | undefined, string]>([
   ['runs', '2 of 2 instances run', undefined, '2 of 2 instances run'],
-  ['waits', '0 of 2 run, 2 wait: no capacity', 'no capacity', '0 of 2 run, 2 wait: no capacity'],
+  [
+    'waits',
+    '0 of 2 run, 2 wait: no capacity',
+    [anyCause('no capacity')],
+    '0 of 2 run, 2 wait: no capacity',
+  ],
   [
     'backs off: the condition does not say until when',
     '0 of 2 run, 2 wait: backing off; exit code 3',
-    'backing off; next try at 2026-01-01T00:00:30Z',
+    [anyCause('backing off'), { code: 'NextTry', untilMs: Date.parse('2026-01-01T00:00:30Z') }],
     '0 of 2 run, 2 wait: backing off; next try at 2026-01-01T00:00:30Z; exit code 3',
   ],
   [
     'waits for capacity after a failed update, which is all that its condition says',
     '1 of 3 run; the update failed',
-    'none of 2 nodes fits; 2 nodes have too little $& free',
+    [
+      { code: 'NoNodeFits', count: 2 },
+      { code: 'NodesRefuse', count: 2, veto: { code: 'Insufficient', detail: '$&' } },
+    ],
     '1 of 3 run; the update failed\n2 wait: none of 2 nodes fits; 2 nodes have too little $& free',
   ],
-])('mezzo job why explains a job that %s', (_what, message, summary, text) => {
-  expect(explainJob(job(message, summary))).toBe(text);
+])('mezzo job why explains a job that %s', (_what, message, causes, text) => {
+  expect(explainJob(job(message, causes))).toBe(text);
 });
 
 test('mezzo job why adds the place in the queue', () => {

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { roundOf } from '../../../common/model/dependencies/round.ts';
 import type { FeedRows } from '../../../common/schema/http/feed.ts';
+import { pendingFor, roleLimit } from '../../../test/support/waits.ts';
 import { decideProblems, type ProblemFacts } from './decideProblems.ts';
 
 const NOW = 1_000_000_000;
@@ -210,10 +211,12 @@ test('reports Quotas that are over-committed for the same cause as one problem',
 });
 
 test('groups jobs by the limit that the scheduler names, however full their roles are', () => {
-  const why = 'role eng is at its limit: cpus limit 1, consumed 500m, one instance needs 600m';
+  const { summary: why, causes } = pendingFor(
+    roleLimit('eng', { limit: 1000, consumed: 500, requested: 600 }),
+  );
   const jobs = [
-    waiting('a', 7, 6, { why }),
-    waiting('b', 1, 9, { why }),
+    waiting('a', 7, 6, { why, causes }),
+    waiting('b', 1, 9, { why, causes }),
     waiting('c', 1, 7, { role: 'ops', why: 'none of 3 nodes fits' }),
   ];
   const roles = [
@@ -291,8 +294,11 @@ test.each<[string, object, object, boolean]>([
 });
 
 test('names the pool whose limit a role has reached', () => {
-  const why = 'role eng is at its limit in pool gpu/T4: gpus limit 2, consumed 2';
-  expect(problems({ jobs: [waiting('a', 7, 6, { why })] })).toMatchObject([
+  const { summary: why, causes } = pendingFor({
+    ...roleLimit('eng', { resource: 'gpus' }),
+    pool: 'gpu/T4',
+  });
+  expect(problems({ jobs: [waiting('a', 7, 6, { why, causes })] })).toMatchObject([
     { about: 'eng', text: '7 instances of shop/a wait; not enough gpus of pool gpu/T4 left' },
   ]);
 });

@@ -24,13 +24,14 @@ import {
   waitingGroup,
 } from '../../../test/support/preemptionState.ts';
 import { reclaiming } from '../../../test/support/shareBooks.ts';
+import { anyCause, withSummary } from '../../../test/support/waits.ts';
 import { UNCOUNTED } from './countAgents.ts';
 import {
+  completeReport,
   decidePendingReport,
   type PendingReport,
   type PreemptionNotes,
   reportIntervalMs,
-  wordReport,
 } from './decidePendingReport.ts';
 
 interface Row extends SmallSetting {
@@ -49,7 +50,7 @@ const FULL = [cpuTask('t', 3, 'A')];
 const ONLY = 'the only node does not fit';
 const LACKS = '1 node has too little cpus free (nearest: A, which lacks 1 cpus)';
 const KEPT = '1 node has free capacity that is guaranteed to role db';
-const WHY_NOT = { whyNotPreempting: () => 'no victims' };
+const WHY_NOT = { whyNotPreempting: () => [anyCause('no victims')] };
 const only = (operator: 'In' | 'NotIn', id: string, perAgent?: true) => ({
   constraints: [{ attribute: 'hostname', operator, values: [id], ...(perAgent && { perAgent }) }],
 });
@@ -76,7 +77,7 @@ const nearest = (text: string) => [
 test.each<Row>([
   { when: 'all nodes have capacity', agents: [A, B], notes: WHY_NOT, says: ['2 of 2 nodes have capacity', 'waiting for its turn'], fits: true, heldBack: [] },
   { when: 'it cannot preempt', tasks: FULL, notes: WHY_NOT, says: [ONLY, LACKS, 'no victims'] },
-  { when: 'victims are stopping', tasks: FULL, notes: { ...WHY_NOT, roomBeingMade: 'stopping' }, says: ['stopping', ONLY, LACKS] },
+  { when: 'victims are stopping', tasks: FULL, notes: { ...WHY_NOT, roomBeingMade: anyCause('stopping') }, says: ['stopping', ONLY, LACKS] },
   { when: 'it is too large for anything else to matter', agents: [cpuAgent('A', 1), cpuAgent('B', 1.5)], notes: WHY_NOT, says: ['no node has 2 cpus even when empty', 'the largest has 1500m', 'ask for less cpus or add a larger node'] },
   { when: 'one MiB is nearer than two milli-CPUs', ...using([12, 1], [10, 2]), says: nearest('B, which lacks 10m cpus, 2Mi mem') },
   { when: 'one milli-CPU is nearer than two MiB', ...using([10, 3], [11, 1]), says: nearest('B, which lacks 11m cpus, 1Mi mem') },
@@ -101,18 +102,15 @@ test.each<Row>([
   { when: 'its pool is at its limit, and has a closed node and a reservation', agents: [poolAgent('A', 4, 'a'), closedAgent(poolAgent('C', 4, 'a')), { ...reservedAgent('R', 1, 1), pool: { ...DEFAULT_POOL, name: 'a' } }, reservedAgent('X', 1, 1)], roles: [roleWith('web', { pools: [{ name: 'a', guarantees: {}, limits: cpus(1) }] })], says: ['role web is at its limit in pool a: cpus limit 1, consumed 1, one instance needs 2', 'raise the Quota or stop other work of the role in that pool', 'Reservations (r-R) keep 1 cpus in pool a for role web and its sub-roles, which counts as consumed even when idle, so shrink those that it does not need'], heldBack: [{ check: 'PoolLimit:a', agents: 2 }, { check: 'Insufficient:cpus', agents: 1, nearestAgent: 'X', shortfall: { cpus: '1' } }, { check: 'NodeCordoned', agents: 1 }] },
   { when: 'two guarantees need its own node', agents: [poolAgent('A', 4, 'a')], roles: [guaranteed('db', 3), inPoolA('ops', 3)], group: only('In', 'A', true), says: ['the node has free capacity that is guaranteed to role db', 'free capacity is also guaranteed to role ops in pool a'] },
 ])('the report on a task if $when', ({ group, notes, says, fits = false, heldBack = expect.any(Array), ...setting }) => {
-  expect(decidePendingReport(simulate(setting), waitingGroup(cpus(2), group), notes)).toEqual({ summary: says.join('; '), fits, heldBack });
+  expect(withSummary(decidePendingReport(simulate(setting), waitingGroup(cpus(2), group), notes))).toEqual({ summary: says.join('; '), fits, heldBack });
 });
 
-test('a task that is known to fit waits for its turn, and a summary has at most 2,048 characters', () => {
-  expect(wordReport(UNCOUNTED, undefined, WHY_NOT)).toEqual({
+test('a task that is known to fit waits for its turn', () => {
+  expect(withSummary(completeReport(UNCOUNTED, undefined, WHY_NOT))).toEqual({
     fits: true,
     summary: 'waiting for its turn',
     heldBack: [],
   });
-  expect(
-    wordReport(UNCOUNTED, undefined, { roomBeingMade: 'x'.repeat(3000) }).summary,
-  ).toHaveLength(2048);
 });
 
 test('a report is refreshed every 10 s, and less often in a large cluster', () => {

@@ -1,9 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
+import type { WaitCause } from '../../../common/model/causes/waitCause.ts';
 import { type AgentId, agentId, rolePath } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import type { PodRules } from '../../../common/model/podRules.ts';
 import { type Resources, sumOf } from '../../../common/model/resources.ts';
 import { type HandPod, handCluster } from '../../../test/support/placement/handCluster.ts';
+import { withSummary } from '../../../test/support/waits.ts';
 import type { AllocatorAgent, TierAmounts } from '../allocator/types.ts';
 import { decidePendingReport } from './decidePendingReport.ts';
 import { readPlacement } from './podRules/placementOf.ts';
@@ -51,7 +53,7 @@ const report = (
     readonly guarantee?: Resources;
     readonly cluster?: SeenCluster;
     readonly refusals?: ReadonlyMap<AgentId, Refusal>;
-    readonly roomBeingMade?: string;
+    readonly roomBeingMade?: WaitCause;
   } = {},
 ) => {
   const wanted = group(options.group);
@@ -88,8 +90,19 @@ const report = (
       consumed: new Map([['eng', options.consumed ?? {}]]),
     },
   });
-  return decidePendingReport(simulation, wanted, { roomBeingMade: options.roomBeingMade });
+  return withSummary(
+    decidePendingReport(simulation, wanted, { roomBeingMade: options.roomBeingMade }),
+  );
 };
+
+const stopping = (count: number, node: string): WaitCause => ({
+  code: 'StoppingVictims',
+  count,
+  later: 0,
+  nodes: [node],
+  untilMs: undefined,
+  rules: [],
+});
 
 describe('reporting of placement rules from the template and other Pods', () => {
   const gpu = { key: 'gpu', value: 'yes', effect: 'NoSchedule' as const };
@@ -138,7 +151,7 @@ describe('reporting of placement rules from the template and other Pods', () => 
 
 describe('the pending summary', () => {
   test('first mentions the tasks that are being stopped to make room', () => {
-    const roomBeingMade = '2 tasks are being stopped to free capacity on node-1';
+    const roomBeingMade = stopping(2, 'node-1');
     const { summary } = report([agent('node-1')], { free: { 'node-1': {} }, roomBeingMade });
     expect(summary).toMatch(/^2 tasks are being stopped to free capacity on node-1; the only node/);
   });
@@ -261,7 +274,7 @@ describe('the pending summary', () => {
       limits: { cpus: 4000 },
       consumed: { cpus: 3000 },
       tierLimits: { preemptible: { cpus: 500 } },
-      roomBeingMade: '1 task is being stopped to free capacity on n1',
+      roomBeingMade: stopping(1, 'n1'),
     });
     expect(summary).toMatch(
       /^role eng is at its limit: [^;]*; the quota of [^;]*; 1 task is being stopped to free capacity on n1$/,

@@ -7,6 +7,7 @@ import type { PoolObject } from '../../../common/schema/mezzoKinds.ts';
 import { cpuAgent, poolAgent } from '../../../test/support/placement/smallCluster.ts';
 import { roleWith, waitingGroup } from '../../../test/support/preemptionState.ts';
 import { reclaiming } from '../../../test/support/shareBooks.ts';
+import { pendingFor, withSummary } from '../../../test/support/waits.ts';
 import type { AllocatorAgent, RoleSpec } from '../allocator/types.ts';
 import { NO_PROMISES, quotaLedgerOf } from '../capacity/quotaLedger.ts';
 import { decideWaitDelay } from '../runtime/rules/decideStatusDelay.ts';
@@ -80,12 +81,11 @@ test.each<Row>([
     quota: quotaUseOf({ agents, roles, allocations: [], frameworks: [], filters: [] }, ledger),
     knownPools: () => ({ objects, withAgents: agents.map(poolOf) }),
   });
-  const report = decidePendingReport(simulation, group);
+  const report = withSummary(decidePendingReport(simulation, group));
   expect(report).toMatchObject({ summary: expect.stringMatching(summary), fits });
   if (heldBack) expect(report.heldBack.map(({ check, cause }) => [check, cause ?? []].flat().join(' ')).toSorted()).toEqual(heldBack);
 });
 
-// `decideWaitDelay` has only the stored words, so it recognises a limit by them.
 test.each<[string, string, readonly RoleSpec[]]>([
   ['the limit of a role', 'remarks', [roleWith('web', { limits: ONE })]],
   ['its limits in the pools', 'remarks', limitedIn(['spot', 'gpu/a100'])],
@@ -98,9 +98,14 @@ test.each<[string, string, readonly RoleSpec[]]>([
     agentsOfJob: () => [],
     quota: quotaUseOf({ agents: POOLS, roles, allocations: [], frameworks: [], filters: [] }, []),
   });
-  const { summary } = decidePendingReport(simulation, group);
+  const { causes } = decidePendingReport(simulation, group);
   const failing = (check: string) => ({
-    pending: { instances: 1, since: '', summary, heldBack: [{ check, agents: 1 }] },
+    pending: {
+      instances: 1,
+      since: '',
+      ...pendingFor(...causes),
+      heldBack: [{ check, agents: 1 }],
+    },
   });
   expect(decideWaitDelay(failing('Insufficient:cpus'), failing('Taint'))?.kind).toBe(kind);
 });

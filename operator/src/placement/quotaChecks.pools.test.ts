@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { Replaced, Tier } from '../../../common/model/job.ts';
 import { cpuTask, poolAgent } from '../../../test/support/placement/smallCluster.ts';
 import { roleWith, waitingGroup } from '../../../test/support/preemptionState.ts';
+import { wordsOf } from '../../../test/support/waits.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import { taskAllocation } from '../capacity/snapshot.ts';
 import type { TaskView } from '../tasks/taskView.ts';
@@ -60,7 +61,9 @@ test.each<Case & { rule: string; code?: string }>([
 
 test('only the tasks of the role in that pool ease the limit of a pool', () => {
   const veto = vetoOf({ role: LIMITED, agent: A });
-  expect(veto?.summary).toMatch(/^role web is at its limit in pool a: .* in that pool$/);
+  expect(wordsOf(veto?.causes?.())).toMatch(
+    /^role web is at its limit in pool a: .* in that pool$/,
+  );
   expect(TASKS.filter((task) => veto?.isEasedBy(task))).toEqual([IN_A]);
 });
 

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { describeWait } from '../../../common/explain/waits/describeWait.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import { cpus, guaranteed } from '../../../test/support/handBooks.ts';
 import {
@@ -12,7 +13,7 @@ import { roleWith, runningTask, waitingGroup } from '../../../test/support/preem
 import { reclaiming } from '../../../test/support/shareBooks.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import type { TaskView } from '../tasks/taskView.ts';
-import { describeLimits, type QuotaUse, quotaVeto, withTask } from './quotaChecks.ts';
+import { exceededLimitCauses, type QuotaUse, quotaVeto, withTask } from './quotaChecks.ts';
 import { useIn, withoutVictim } from './quotaUse.ts';
 
 type Request = Partial<Parameters<typeof quotaVeto>[1]>;
@@ -129,7 +130,7 @@ test.each<SmallSetting & { when: string; asks?: Request; text: string }>([
   { when: 'the Quota was refused', roles: [{ ...NO_CPU, ...REFUSED }], text: `${atLimit('web', 1, 0)}; the Quota of web was refused, so it evicts nothing: correct it as \`mezzo quota\` says` },
   { when: "the parent's Quota cannot be read", roles: [{ ...NO_CPU, fault: { kind: 'unreadable', quota: 'q' } }, roleWith('web/x', { limits: cpus(1) })], asks: { role: rolePath('web/x') }, text: 'Quota `q` cannot be read, so role `web` gets no further resources; have an administrator correct the field that its event Unreadable names' },
 ])('the description of the limits if $when', ({ asks, text, ...setting }) => {
-  expect(describeLimits(useOf(setting), request(asks))).toBe(text);
+  expect(describeWait(exceededLimitCauses(useOf(setting), request(asks)))).toBe(text);
 });
 
 const GPUS = { cpus: 4000, gpus: 4000 };

@@ -10,6 +10,7 @@ import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { gatherSnapshot } from '../../../test/support/gatherSnapshot.ts';
 import { nodeOf, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { USABLE_HOLD } from '../../../test/support/usableHold.ts';
+import { anyCause, withSummary } from '../../../test/support/waits.ts';
 import { quotaLedgerAt } from './clusterFigures.ts';
 import { decidePendingReport, type PreemptionNotes } from './decidePendingReport.ts';
 import { gatherSimulation } from './gather/gatherSimulation.ts';
@@ -84,7 +85,7 @@ function reportOn(cluster: Cluster) {
     tasks: [],
     cluster: seen,
   };
-  return decidePendingReport(gatherSimulation(sources), group, cluster.notes);
+  return withSummary(decidePendingReport(gatherSimulation(sources), group, cluster.notes));
 }
 
 const foreign = (namespace: string, name: string, cpu: string): Pod => ({
@@ -263,12 +264,12 @@ test('a role at its limit waits only for its turn if its reservation has room', 
   );
 });
 
-test.each<PreemptionNotes>([{ roomBeingMade: 'the note' }, { whyNotPreempting: () => 'the note' }])(
-  'the summary of a limit ends with the note about preemption: %p',
-  (notes) => {
-    expect(reportOn({ limit: '1', notes }).summary).toMatch(/^role web is at its .*; the note$/);
-  },
-);
+test.each<PreemptionNotes>([
+  { roomBeingMade: anyCause('the note') },
+  { whyNotPreempting: () => [anyCause('the note')] },
+])('the summary of a limit ends with the note about preemption: %p', (notes) => {
+  expect(reportOn({ limit: '1', notes }).summary).toMatch(/^role web is at its .*; the note$/);
+});
 
 test('the nearest agent lacks the fewest devices', () => {
   const otherNodes = [nodeOf('b', { cpu: '2', memory: '4Gi', 'nvidia.com/gpu': '6' })];

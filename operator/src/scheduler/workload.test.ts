@@ -1,4 +1,5 @@
 import { beforeEach, expect, jest, test } from '@jest/globals';
+import { describeWait } from '../../../common/explain/waits/describeWait.ts';
 import { agentId, rolePath } from '../../../common/model/ids.ts';
 import type { TaskGroup, Tier } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
@@ -98,7 +99,7 @@ class Notebook implements Workload {
       sinceMs: this.#sinceMs,
       preemptions: this.records.preemptions,
     };
-    this.report = leader.explain(waiting).summary;
+    this.report = describeWait(leader.explain(waiting).causes);
   }
 
   needs(instance: number): boolean {

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { GRADE, withGraded } from '../../../common/model/grade.ts';
 import { roleWith } from '../../../test/support/preemptionState.ts';
 import { entitlementsOf, reclaiming, tasksOf } from '../../../test/support/shareBooks.ts';
+import { wordsOf } from '../../../test/support/waits.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import { ShareBook } from './shareBook.ts';
 import type { ShareBooks } from './shareBooks.ts';
@@ -39,7 +40,7 @@ test.each<{ when: string; roles?: RoleSpec[]; running?: CountedClass[]; role?: s
   const waiting = tasksOf(role, 12);
   const production = new Map(running.filter(({ tier }) => tier === 'production').map((tasks) => [tasks.role, { cpus: tasks.count * 1000 }]));
   const book = new ShareBook(roles, entitlementsOf({ roles, production, demand: [...running, waiting] }), running);
-  expect(belowShare(book, waiting, (other) => other !== useless, options)).toEqual(text && expect.stringMatching(text));
+  expect(wordsOf(belowShare(book, waiting, (other) => other !== useless, options))).toEqual(text && expect.stringMatching(text));
 });
 
 // biome-ignore format: a table
@@ -53,5 +54,5 @@ test.each<{ when: string; factors: Record<string, Record<string, number>>; text?
   const sharesOf = (byPath: Record<string, number>) => new Map(Object.entries(byPath).map(([path, factor]) => [path, { used: 0.756, due: 0.5, factor }]));
   const byPool = new Map(Object.entries(factors).map(([pool, byPath]) => [pool, sharesOf(byPath)]));
   const books = { roles: [roleWith('*', { past: { byPool } })], hasPools: byPool.size > 1 } as unknown as ShareBooks;
-  expect(usageHistoryCause(books, 'a/x', [...byPool.keys()])).toBe(text && `usage history multiplies the weight of ${text} (76% used, 50% due)`);
+  expect(wordsOf(usageHistoryCause(books, 'a/x', [...byPool.keys()]))).toBe(text && `usage history multiplies the weight of ${text} (76% used, 50% due)`);
 });

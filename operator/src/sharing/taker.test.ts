@@ -4,6 +4,7 @@ import { RECLAIM_POLICIES } from '../../../common/model/sharing.ts';
 import * as fc from '../../../test/support/fastCheck.ts';
 import { roleWith } from '../../../test/support/preemptionState.ts';
 import { entitlementsOf, reclaiming, tasksOf } from '../../../test/support/shareBooks.ts';
+import { wordsOf } from '../../../test/support/waits.ts';
 import { reclaimRootOf } from '../allocator/sharingAt.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import type { Cover } from './decideEntitlements.ts';
@@ -197,7 +198,7 @@ describe('a waiting job is told', () => {
     ],
   ])('%s', (_name, situation, sentence) => {
     const { book, first } = situationOf(situation);
-    expect(belowShare(book, first, () => true)).toMatch(sentence);
+    expect(wordsOf(belowShare(book, first, () => true))).toMatch(sentence);
   });
 });
 

@@ -1,5 +1,4 @@
 import { describe, expect, test } from '@jest/globals';
-import { ARE_ESSENTIAL } from '../../../common/model/sharing.ts';
 import { EVENTS, NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { BatchJob, Buildbot, Deployment } from './controllers.ts';
@@ -115,7 +114,7 @@ describe('a waiting Pod is told', () => {
     for (const seconds of [15, 30, 50]) {
       await world.pass(seconds);
       expect(why()).not.toContain('may be reclaimed');
-      expect(why()).toMatch(RegExp(`${ARE_ESSENTIAL}.*mezzo.dev/tier=preemptible`));
+      expect(why()).toMatch(/Pods that are essential.*mezzo.dev\/tier=preemptible/);
     }
     expect(why()).toMatch(/on namespace batch.*role web is below its fair share/);
     const labels = { 'mezzo.dev/tier': 'preemptible' };

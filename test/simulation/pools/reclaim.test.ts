@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
-import { suggestedPoolIn } from '../../../common/model/pools.ts';
 import type { ReclaimPolicy } from '../../../common/model/sharing.ts';
 import { FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
 import { PretendFramework } from '../../support/pretendFramework.ts';
@@ -314,10 +313,11 @@ describe('the pending summary', () => {
 
   test('names the Pool that helps', async () => {
     const world = await starving(DEAR.nodeSelector);
-    expect(suggestedPoolIn(world.why('b'))).toBe('kind');
+    expect(world.why('b')).toContain('; a Pool with byLabel kind would share these nodes fairly');
     world.pool('by', { byLabel: 'kind' });
     await world.pass(40);
-    expect([world.kindsOf('b'), suggestedPoolIn(world.why('b'))]).toEqual([{ dear: 2 }, undefined]);
+    expect(world.kindsOf('b')).toEqual({ dear: 2 });
+    expect(world.why('b')).not.toContain('a Pool with byLabel');
   });
 
   test('suggests no Pool for single nodes', async () => {

@@ -1,12 +1,14 @@
 import { expect, test } from '@jest/globals';
+import { anyCause, pendingFor, roleLimit } from '../../../../test/support/waits.ts';
 import { decideWhy, shortAmount } from './decideWhy.ts';
 
 test("shows a role limit as the cause, using the operator's message", () => {
   const why = decideWhy(
     {
       instances: 7,
-      summary:
-        'role eng/web is at its limit: cpus limit 1200, consumed 1198, one instance needs 2; raise the Quota or stop other work of the role',
+      ...pendingFor(
+        roleLimit('eng/web', { limit: 1_200_000, consumed: 1_198_000, requested: 2000 }),
+      ),
       heldBack: [{ check: 'Insufficient:cpus', agents: 4102 }],
     },
     5000,
@@ -30,8 +32,16 @@ test('omits sentences that repeat information from the agent table', () => {
   const why = decideWhy(
     {
       instances: 1,
-      summary:
-        'none of 5000 nodes fits; 4812 nodes have too little gpus free (nearest: gpu-114, which lacks 2 gpus); preemption is off for role ml',
+      ...pendingFor(
+        { code: 'NoNodeFits', count: 5000 },
+        {
+          code: 'NodesRefuse',
+          count: 4812,
+          veto: { code: 'Insufficient', detail: 'gpus' },
+          nearest: { node: 'gpu-114', lacks: { gpus: 2000 } },
+        },
+        anyCause('preemption is off for role ml'),
+      ),
       heldBack: [
         {
           check: 'Insufficient:gpus',

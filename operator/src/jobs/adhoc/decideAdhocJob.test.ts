@@ -8,6 +8,7 @@ import {
   RUNNING,
   type TaskShape,
 } from '../../../../test/support/operatorWorld.ts';
+import { anyCause } from '../../../../test/support/waits.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { type AdhocJobFacts, decideAdhocJob, expiryOf } from './decideAdhocJob.ts';
 
@@ -87,7 +88,7 @@ const CONDITIONS: readonly Row[] = [
   {
     sentence: 'gives the reason when all instances are pending',
     facts: facts([], {
-      pendingReport: { fits: false, summary: 'all nodes are full', heldBack: [] },
+      pendingReport: { fits: false, causes: [anyCause('all nodes are full')], heldBack: [] },
     }),
     status: 'Unknown',
     reason: 'InstancesPending',
@@ -113,7 +114,7 @@ const CONDITIONS: readonly Row[] = [
     sentence: 'instances queued by spec.parallelism report that limit, not placement',
     facts: facts([runs(0)], {
       change: { instances: 3, parallelism: 1 },
-      pendingReport: { fits: true, summary: 'waiting for its turn', heldBack: [] },
+      pendingReport: { fits: true, causes: [{ code: 'WaitsForTurn' }], heldBack: [] },
     }),
     status: 'Unknown',
     reason: 'Running',
@@ -248,7 +249,7 @@ describe('the reason that instances are pending', () => {
   test('is reported for each cause, and is a placement problem only for instances that are allowed to start', () => {
     const pendingReport = {
       fits: false,
-      summary: 'no node fits',
+      causes: [anyCause('no node fits')],
       heldBack: [{ check: 'X', agents: 2 }],
     };
     const change = { instances: 4, parallelism: 1, maxRetries: 1 };
@@ -528,7 +529,7 @@ test.each([
   const metadata = { deletionTimestamp: secondsAgo(2) };
   const annotations = { [ANNOTATION.intent]: 'preempt' };
   const task = { instance: 0, status: ended(137, secondsAgo(1)), annotations, metadata };
-  const pendingReport = { fits, summary: 'no capacity', heldBack: [] };
+  const pendingReport = { fits, causes: [anyCause('no capacity')], heldBack: [] };
   const { pending } = decideAdhocJob(
     facts([task], { change: { instances: 1 }, pendingReport }),
   ).status;

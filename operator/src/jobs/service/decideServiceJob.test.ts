@@ -8,6 +8,7 @@ import {
   RUNNING,
   type TaskShape,
 } from '../../../../test/support/operatorWorld.ts';
+import { anyCause } from '../../../../test/support/waits.ts';
 import { decideServiceJob } from './decideServiceJob.ts';
 import type { ServiceJobFacts } from './types.ts';
 
@@ -61,7 +62,7 @@ const CONDITIONS: readonly Row[] = [
   {
     sentence: 'an instance waits, and the report says why',
     facts: facts([running(0)], {
-      pendingReport: { fits: false, summary: 'all nodes are full', heldBack: [] },
+      pendingReport: { fits: false, causes: [anyCause('all nodes are full')], heldBack: [] },
     }),
     status: 'False',
     reason: 'InstancesPending',
@@ -393,7 +394,7 @@ describe('(describe) the rollout of a changed template', () => {
     [false, 'InstancesPending', '; the update has reached 0 of 2 instances'],
   ])('while a successor waits, and that it fits is %s, the reason is %s', (fits, reason, more) => {
     const { status } = decideServiceJob(facts([old(0), old(1)]));
-    const pendingReport = { fits, summary: 'why', heldBack: [] };
+    const pendingReport = { fits, causes: [anyCause('why')], heldBack: [] };
     expect(decideServiceJob(facts([old(1)], { status, pendingReport })).condition).toMatchObject({
       reason,
       message: `1 of 2 instances run, 1 waits: why${more}`,

@@ -11,6 +11,7 @@ import {
 import { tenancyOf } from '../../../../common/schema/roleAccess.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { ended, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
+import { wordsOf } from '../../../../test/support/waits.ts';
 import type { AgentReservation } from '../../allocator/types.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { decideJobFault } from '../../workloads/decideJobFault.ts';
@@ -316,7 +317,7 @@ describe('(describe) the search for the reason why a job is pending', () => {
       return options.snapshot();
     };
     const { pendingReport } = gatherJob('ServiceJob', object, { ...options, snapshot });
-    return { summary: pendingReport?.summary, evaluations };
+    return { summary: wordsOf(pendingReport?.causes), evaluations };
   }
   const NOT = { summary: undefined, evaluations: 0 };
 

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { describeRefusal } from '../../../../common/explain/vetoes.ts';
 import { rolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import {
@@ -93,5 +94,6 @@ test('the limits of two roles are different obstacles, and a guarantee is no lim
       A,
     );
   expect(obstacleUnder(limited('web', 1))?.id).not.toBe(obstacleUnder(limited('web/a', 1))?.id);
-  expect(obstacleUnder(guaranteed('db', 4))?.sentence[0]).toContain('is guaranteed to role');
+  const guarantee = obstacleUnder(guaranteed('db', 4));
+  expect(guarantee && describeRefusal(guarantee)).toContain('is guaranteed to role');
 });

@@ -22,6 +22,7 @@ import {
   type TaskSetting,
   waitingGroup,
 } from '../../../../test/support/preemptionState.ts';
+import { wordsOf } from '../../../../test/support/waits.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { decidePreemption } from './decidePreemption.ts';
 import type { Wanted } from './draftRoom.ts';
@@ -138,7 +139,7 @@ test.each<Row>([
     [`${agent.id}:`, ...victims.map(({ key }) => key).toSorted(), ...rescind, awaitsTasks && 'later', awaitsQuota && 'quota', quotaRole && `in ${quotaRole}`].filter(Boolean).join(' '),
   );
   expect(lines.join(', ')).toBe(plans);
-  expect(decision.noPlan?.why).toEqual(why && expect.stringMatching(why));
+  expect(wordsOf(decision.noPlan?.causes)).toEqual(why && expect.stringMatching(why));
   expect(new Set(state.forecast.leaving())).toEqual(new Set([...decision.plans.flatMap(({ victims }) => victims), ...cluster.tasks.filter(({ deleting }) => deleting)]));
 });
 

@@ -4,6 +4,7 @@ import { keysOf, several, task } from '../../../../test/support/placement/evicti
 import { groupOf, sharedState } from '../../../../test/support/placement/sharedCluster.ts';
 import { cpuAgent, reservedAgent } from '../../../../test/support/placement/smallCluster.ts';
 import type { ClusterSetting } from '../../../../test/support/preemptionState.ts';
+import { wordsOf } from '../../../../test/support/waits.ts';
 import { idleClass } from '../../sharing/taskClasses.ts';
 import { decidePreemption } from './decidePreemption.ts';
 import { hasVictims } from './hasVictims.ts';
@@ -61,7 +62,7 @@ test.each<Row & { when: string; plans: string; searches: boolean }>([
 
 test('the reason counts the agent of the reservation once', () => {
   const { plan } = situation({ tasks: [task('a', 4, 'A'), task('b', 2, 'B', PRODUCTION)] });
-  expect(plan().noPlan?.why).toMatch(/2 nodes have too little/);
+  expect(wordsOf(plan().noPlan?.causes)).toMatch(/2 nodes have too little/);
 });
 
 test('the planned task counts once, so its room is not reclaimed in turn', () => {

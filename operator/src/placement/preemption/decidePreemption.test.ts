@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { describeWait } from '../../../../common/explain/waits/describeWait.ts';
 import { rolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { DisruptionBudget, Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -34,7 +35,7 @@ function decide(group: TaskGroup, cluster: ClusterSetting, count = 1): readonly 
       ...(awaitsTasks && victims.length === 0 ? ['later'] : []),
     ].join(' '),
   );
-  return noPlan === undefined ? lines : [...lines, noPlan.why];
+  return noPlan === undefined ? lines : [...lines, describeWait(noPlan.causes)];
 }
 const NO_HELP = 'preemption would not help: even without the tasks that it may preempt,';
 const TOO_FULL = `${NO_HELP} 1 node has too little cpus free`;

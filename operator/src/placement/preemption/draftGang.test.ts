@@ -22,6 +22,7 @@ import {
   roleWith,
   waitingGroup,
 } from '../../../../test/support/preemptionState.ts';
+import { wordsOf } from '../../../../test/support/waits.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import { decidePreemption } from './decidePreemption.ts';
 import type { Whole } from './draftRoom.ts';
@@ -79,7 +80,9 @@ function decide({
       .join('');
   });
   const victims = plans.flatMap((plan) => plan.victims.map(({ key }) => key)).toSorted();
-  return noPlan ? `${noPlan.kind}: ${noPlan.why}` : [agents.join('+'), ...victims].join(' ');
+  return noPlan
+    ? `${noPlan.kind}: ${wordsOf(noPlan.causes)}`
+    : [agents.join('+'), ...victims].join(' ');
 }
 
 function check(row: Row): void {
@@ -229,10 +232,11 @@ test('the brief reason of a gang names a limit, but no obstacle', () => {
       tasks: [],
       roles: [roleWith('web', limit(cpus))],
     });
-    return decidePreemption(state, waitingGroup({ cpus: 1000 }), {
+    const { noPlan } = decidePreemption(state, waitingGroup({ cpus: 1000 }), {
       tasks: 7,
       whole: { members: [] },
-    }).noPlan;
+    });
+    return { briefly: wordsOf(noPlan?.briefly), limitOf: noPlan?.limitOf };
   };
   const waits = 'the gang waits until there is enough capacity and quota for 7 instances';
   expect([9, 6].map(brieflyUnder)).toMatchObject([

@@ -13,6 +13,7 @@ import {
   waitingGroup,
 } from '../../../../test/support/preemptionState.ts';
 import { booksOf, reclaiming, tasksOf } from '../../../../test/support/shareBooks.ts';
+import { wordsOf } from '../../../../test/support/waits.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import {
   isOvertaken,
@@ -202,7 +203,7 @@ test.each<Case & { count?: number; terms?: Partial<Parameters<typeof decidePreem
   const { state, group } = situation(row);
   const { plans, noPlan } = decidePreemption(state, group, { tasks: count, ...terms });
   expect(plans.map((plan) => [plan.victims.length, plan.rule, plan.awaitsTasks])).toEqual(Array.from({ length: victims }, () => [1, rule, true]));
-  expect(noPlan?.why).toEqual(why && expect.stringMatching(why));
+  expect(wordsOf(noPlan?.causes)).toEqual(why && expect.stringMatching(why));
 });
 
 const ACCUMULATING = groupOf('batch', 6);

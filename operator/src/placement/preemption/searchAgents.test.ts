@@ -18,13 +18,14 @@ import {
   preemptionState,
   waitingGroup,
 } from '../../../../test/support/preemptionState.ts';
+import { withSummary } from '../../../../test/support/waits.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { AgentObstacle } from './agentObstacle.ts';
 import { Candidates } from './candidates.ts';
-import type { FailedSearch, NoPlan } from './noPlan.ts';
+import { explainFailures, type FailedSearch, type NoPlan } from './noPlan.ts';
 import { Rights } from './rights.ts';
-import { explain, searchAgents, Walls } from './searchAgents.ts';
+import { searchAgents, Walls } from './searchAgents.ts';
 
 const numbered = (count: number, labels = {}) =>
   Array.from({ length: count }, (_, at) => cpuAgent(`n${10 + at}`, 2, labels));
@@ -91,10 +92,7 @@ const lacking = (counts: Readonly<Record<string, number>>): FailedSearch => ({
       detail,
       {
         agents,
-        failure: {
-          veto: { code: 'Insufficient', detail },
-          sentence: [`lacks ${detail}`, `lack ${detail}`],
-        },
+        failure: { veto: { code: 'Insufficient', detail } },
       },
     ]),
   ),
@@ -103,12 +101,11 @@ const lacking = (counts: Readonly<Record<string, number>>): FailedSearch => ({
 // biome-ignore format: a table
 test.each<[string, Record<string, number>[], NoPlan['kind'], RegExp]>([
   ['no node was searched', [{}], 'noAgent', /help: no node could run the task/],
-  ['there are four obstacles', [{ mem: 1, gpus: 2, disk: 1, cpus: 3 }], 'noVictims', /preempt, 3 nodes lack cpus and 2 nodes lack gpus and 1 node lacks disk$/],
-  ['two pools have the same obstacle', [{ mem: 2, cpus: 3 }, { mem: 2 }], 'noVictims', /preempt, 4 nodes lack mem and 3 nodes lack cpus$/],
+  ['there are four obstacles', [{ mem: 1, gpus: 2, disk: 1, cpus: 3 }], 'noVictims', /preempt, 3 nodes have too little cpus free and 2 nodes have too little gpus free and 1 node has too little disk free$/],
+  ['two pools have the same obstacle', [{ mem: 2, cpus: 3 }, { mem: 2 }], 'noVictims', /preempt, 4 nodes have too little mem free and 3 nodes have too little cpus free$/],
 ])('preemption would not help if %s', (_when, searches, kind, why) => {
-  const { obstacles = [], ...noPlan } = explain(searches.map(lacking));
-  expect(noPlan).toEqual({ kind, why: expect.stringMatching(why) });
-  expect(noPlan.why).toContain(obstacles.map(({ text }) => text).join(' and '));
+  const noPlan = explainFailures(searches.map(lacking));
+  expect(withSummary(noPlan)).toEqual({ kind, summary: expect.stringMatching(why) });
 });
 
 const GANG = { job: 'g', gang: { minCount: 2 } };
@@ -127,7 +124,7 @@ test.each<Partial<ClusterSetting> & { when: string; tasks: TaskView[]; why: stri
 ])('preemption is blocked if $when', ({ why, ...cluster }) => {
   const candidates = candidatesIn({ agents: [X], ...cluster }, { resources: { cpus: 4000 }, isRankedByDefault: true });
   const failures = searchAgents(candidates) as FailedSearch['failures'];
-  expect(explain([{ candidates, failures }])).toEqual({ kind: 'blocked', why: expect.stringMatching(why) });
+  expect(withSummary(explainFailures([{ candidates, failures }]))).toEqual({ kind: 'blocked', summary: expect.stringMatching(why) });
   expect(candidates.forecast.leaving()).toEqual([]);
 });
 

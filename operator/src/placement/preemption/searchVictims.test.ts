@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { describeRefusal } from '../../../../common/explain/vetoes.ts';
 import {
   budgetOf,
   FIXED,
@@ -114,7 +115,7 @@ test.each<Search & { when: string; code: string }>([
   { when: 'a second obstacle follows', tasks: ones('ab'), cpus: 1, wall: 'HostPort', code: 'HostPort' },
 ])('if $when, the dead end is $code', ({ code, ...row }) => {
   for (const { victims, deadEnd } of [search(row), search({ ...row, effort: 0 })])
-    expect([victims, deadEnd?.veto.code, deadEnd?.needsTooMany]).toEqual([undefined, code, undefined]);
+    expect([victims, deadEnd?.veto.code, deadEnd?.maxVictims]).toEqual([undefined, code, undefined]);
 });
 
 const ABOVE = [task('t', 9, 'B', { role: 'first' }), task('u', 8, 'B', { role: 'second' })];
@@ -202,9 +203,9 @@ describe('among 130 tasks', () => {
 
   test('a task gets no 129th victim', () => {
     const { victims, deadEnd } = search({ tasks, cpus: 129, effort: 0, more });
-    expect([victims, deadEnd?.needsTooMany]).toEqual([undefined, true]);
-    expect(deadEnd?.sentence[1]).toBe(
-      'have too little % free (one instance may preempt at most 128 tasks)',
+    expect([victims, deadEnd?.maxVictims]).toEqual([undefined, 128]);
+    expect(deadEnd && describeRefusal(deadEnd, 'job', 2)).toBe(
+      'have too little cpus free (one instance may preempt at most 128 tasks)',
     );
   });
 });

@@ -1,4 +1,6 @@
 import { expect, test } from '@jest/globals';
+import type { WaitCause } from '../../../../common/model/causes/waitCause.ts';
+import { anyCause, pendingFor, roleLimit } from '../../../../test/support/waits.ts';
 import { decideStatusDelay, decideWaitDelay } from './decideStatusDelay.ts';
 
 const UPDATE = { state: 'ROLLING_FORWARD', updatedInstances: 1, replaced: '1' };
@@ -68,8 +70,12 @@ test.each<[string, string, object, object]>([
   expect([kindOf(from, to, true), kindOf(from, to)]).toEqual([kind, 'record']);
 });
 
-function report(summary: string, { check = 'Insufficient:cpus', agents = 1, position = 1 } = {}) {
-  const message = `1 waits: ${summary}`;
+function report(
+  causes: readonly WaitCause[],
+  { check = 'Insufficient:cpus', agents = 1, position = 1 } = {},
+) {
+  const why = pendingFor(...causes);
+  const message = `1 waits: ${why.summary}`;
   return {
     conditions: [
       {
@@ -80,34 +86,45 @@ function report(summary: string, { check = 'Insufficient:cpus', agents = 1, posi
         lastTransitionTime: SINCE,
       },
     ],
-    pending: { instances: 1, since: SINCE, summary, position, heldBack: [{ check, agents }] },
+    pending: { instances: 1, since: SINCE, ...why, position, heldBack: [{ check, agents }] },
   };
 }
 
-const LIMIT = 'role team-1 is at its limit: cpus limit 8, consumed 8; raise the Quota';
-const FULL = 'none of 3 nodes fits; 3 nodes have too little cpus (nearest: a, which lacks 1 cpus)';
+const LIMIT = [roleLimit('team-1')];
+const full = (node: string): readonly WaitCause[] => [
+  { code: 'NoNodeFits', count: 3 },
+  {
+    code: 'NodesRefuse',
+    count: 3,
+    veto: { code: 'Insufficient', detail: 'cpus' },
+    nearest: { node, lacks: { cpus: 1000 } },
+  },
+];
+const FULL = full('a');
 
-test.each<[string, string, string, ReturnType<typeof report>]>([
-  ['the consumed quota', 'figures', LIMIT, report(LIMIT.replace('consumed 8', 'consumed 7500m'))],
+test.each<[string, string, readonly WaitCause[], ReturnType<typeof report>]>([
+  ['the consumed quota', 'figures', LIMIT, report([roleLimit('team-1', { consumed: 7500 })])],
   ['the position', 'figures', LIMIT, report(LIMIT, { position: 2 })],
-  ['the nearest node', 'figures', FULL, report(FULL.replace(': a', ': b'), { agents: 2 })],
-  ['the time of a count', 'figures', FULL, report(`${FULL}; the nodes were counted at ${SINCE}`)],
-  ['a further remark', 'remarks', LIMIT, report(`${LIMIT}; a budget protects the victims`)],
+  ['the nearest node', 'figures', FULL, report(full('b'), { agents: 2 })],
+  ['the time of a count', 'figures', FULL, report([...FULL, { code: 'NodesCountedAt', atMs: 0 }])],
+  ['a further remark', 'remarks', LIMIT, report([...LIMIT, { code: 'ReclaimPaced' }])],
   ['the failed check behind a limit', 'remarks', LIMIT, report(LIMIT, { check: 'Taint' })],
-  ['the role with the limit', 'state', LIMIT, report(LIMIT.replace('team-1', 'team-2'))],
+  ['the role with the limit', 'state', LIMIT, report([roleLimit('team-2')])],
   ['the failed check', 'state', FULL, report(FULL, { check: 'Insufficient:mem' })],
   ['the cause', 'state', FULL, report(LIMIT)],
-])('in a reason, %s is of the kind "%s", for jobs and PodSets', (_what, kind, summary, next) => {
-  const stored = report(summary);
+])('in a reason, %s is of the kind "%s", for jobs and PodSets', (_what, kind, causes, next) => {
+  const stored = report(causes);
   expect([kindOf(stored, next), decideWaitDelay(stored, next)?.kind]).toEqual([kind, kind]);
 });
 
 test('a failure waits no longer because a remark changes too', () => {
-  const next = { ...report(`${LIMIT}; a remark`), recentFailures: [{ pod: 'a' }] };
+  const next = { ...report([...LIMIT, anyCause('a remark')]), recentFailures: [{ pod: 'a' }] };
   expect(kindOf(report(LIMIT), next)).toBe('progress');
 });
 
 test('the numbers in the message of a fault are no figures', () => {
-  const fault = (summary: string) => ({ pending: { since: SINCE, summary } });
+  const fault = (message: string) => ({
+    pending: { since: SINCE, ...pendingFor({ code: 'Fault', message }) },
+  });
   expect(kindOf(fault('the limit is 8'), fault('the limit is 9'))).toBe('state');
 });

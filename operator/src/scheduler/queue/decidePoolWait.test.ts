@@ -4,7 +4,7 @@ import { poolChoice, WITHOUT_NODES } from '../../../../test/support/poolChoice.t
 import { roleWith, waitingGroup } from '../../../../test/support/preemptionState.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { quotaUseOf } from '../../placement/quotaChecks.ts';
-import { decidePoolWait, describePoolWait, type PoolChoices } from './decidePoolWait.ts';
+import { decidePoolWait, type PoolChoices } from './decidePoolWait.ts';
 
 const [RESERVED, SPOT, DEAR] = [
   poolChoice('reserved', 60),
@@ -51,11 +51,4 @@ test.each<Row>([
   const facts = { choices, consumption, mayUseReservations, sinceMs: 5000, nowMs: 5000 + waited * 1000, heldIn };
   const found = decidePoolWait(waitingGroup({ cpus: 1000 }, group), facts);
   expect(found && `${found.awaited.join()} for ${found.untilMs / 1000 - 5} s, before ${found.closed.join()}`).toBe(wait);
-});
-
-test.each([
-  ['abc', 'pool a or b or c until 1970'],
-  ['abcde', 'pool a or b or c or 2 more until 1970'],
-])('the message for the pools %s names at most three', (pools, text) => {
-  expect(describePoolWait({ awaited: pools.split(''), closed: [], untilMs: 0 })).toContain(text);
 });

@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { describeRetryWait, type RetryWait, showsPassedRoom } from './retryWaits.ts';
+import { pendingFor } from '../../../../test/support/waits.ts';
+import { type RetryWait, retryWaitCause, showsPassedRoom } from './retryWaits.ts';
 
-const withSummary = (summary: string) => ({ object: { status: { pending: { summary } } } });
+const waiting = (pending: object) => ({ object: { status: { pending } } });
 
 test.each<[RetryWait['state'], boolean]>([
   ['backingOff', false],
@@ -10,15 +11,19 @@ test.each<[RetryWait['state'], boolean]>([
 ])(
   'a new leader reads from the report of a retry in state %s that it has passed room: %s',
   (state, expected) => {
-    const note = describeRetryWait({ avoided: [], untilMs: 0, state });
-    expect(showsPassedRoom(withSummary(`none of 2 nodes fits; ${note}`))).toBe(expected);
+    const cause = retryWaitCause({ avoided: [], untilMs: 0, state });
+    expect(showsPassedRoom(waiting(pendingFor({ code: 'NoNodeFits', count: 2 }, cause)))).toBe(
+      expected,
+    );
   },
 );
 
-test('the words stay the same, because an operator of another release may have stored them', () => {
+test('a new leader finds that state in a status of 0.7.0, which has no causes', () => {
   const stored =
     'the retry waits for a node on which the job has not failed, until 2026-01-01T01:00:00Z at the latest, and evicts nothing meanwhile';
-  expect(showsPassedRoom(withSummary(stored))).toBe(true);
+  expect(showsPassedRoom(waiting({ summary: stored })).toBe(true);
+  const without = stored.replace(', and evicts nothing meanwhile', '');
+  expect(showsPassedRoom(waiting({ summary: without }))).toBe(false);
 });
 
 test('a workload without a report has not passed room', () => {

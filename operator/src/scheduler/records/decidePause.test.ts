@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { wordsOf } from '../../../../test/support/waits.ts';
 import type { Preemption } from '../workload.ts';
 import { decidePause } from './decidePause.ts';
 
@@ -25,7 +26,7 @@ test.each([
 });
 
 test('a pause names its end and its cause', () => {
-  expect(decidePause([attempt(3)], after(0))).toBe(
+  expect(wordsOf(decidePause([attempt(3)], after(0)))).toBe(
     'preemption pauses until 2026-01-01T00:00:30Z after 3 attempts; the last one ended because it failed',
   );
 });

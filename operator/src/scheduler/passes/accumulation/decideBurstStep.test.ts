@@ -1,13 +1,14 @@
 import { expect, test } from '@jest/globals';
 import { isoTime } from '../../../../../common/model/timestamps.ts';
 import type { Burst } from '../../../../../common/schema/crd/accumulation.ts';
+import { wordsOf } from '../../../../../test/support/waits.ts';
 import type { StoredAccumulation } from '../../workload.ts';
 import {
   type BurstHistory,
   decideBurstStep,
-  describeBurst,
   describePause,
   NO_HISTORY,
+  ownBurstCause,
   type StepFacts,
   withBurst,
 } from './decideBurstStep.ts';
@@ -106,10 +107,10 @@ test.each<Partial<StepFacts> & { when: string; before?: Partial<BurstHistory>; o
 });
 
 test('messages tell the phases apart', () => {
-  expect(describeBurst(ACCUMULATES)).toMatch(
+  expect(wordsOf(ownBurstCause(ACCUMULATES))).toMatch(
     /larger than the share of role ml, .* it reserves capacity/,
   );
-  expect(describeBurst({ ...ACCUMULATES, ...FOLLOWS })).toContain(
+  expect(wordsOf(ownBurstCause({ ...ACCUMULATES, ...FOLLOWS }))).toContain(
     "if the role's present one leaves it the capacity",
   );
   expect(describePause(NO_HISTORY, 'ml')).toContain('role ml has just reserved capacity for one');

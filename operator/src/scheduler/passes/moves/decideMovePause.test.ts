@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { isoTime } from '../../../../../common/model/timestamps.ts';
+import { wordsOf } from '../../../../../test/support/waits.ts';
 import type { Preemption } from '../../workload.ts';
 import { decideMovePause } from './decideMovePause.ts';
 
@@ -21,5 +22,6 @@ test.each<{ when: string; records: Preemption[]; pause: object }>([
   { when: 'a move is an hour old', records: [abandoned(40)], pause: {} },
   { when: 'no move was abandoned', records: [abandoned(100, { phase: 'Completed' }), abandoned(100, { moves: undefined })], pause: {} },
 ])('at minute 100, if $when', ({ records, pause }) => {
-  expect(decideMovePause(records, 6_000_000)).toEqual({ spared: [], tried: [], ...pause });
+  const { why, ...rest } = decideMovePause(records, 6_000_000);
+  expect({ ...rest, why: wordsOf(why) }).toEqual({ spared: [], tried: [], ...pause });
 });

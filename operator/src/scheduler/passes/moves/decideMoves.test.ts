@@ -14,6 +14,7 @@ import {
   type TaskSetting,
   waitingGroup,
 } from '../../../../../test/support/preemptionState.ts';
+import { wordsOf } from '../../../../../test/support/waits.ts';
 import type { AllocatorAgent } from '../../../allocator/types.ts';
 import { readPlacement } from '../../../placement/podRules/placementOf.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
@@ -100,6 +101,6 @@ test.each<Row>([
   const { plans, why } = decideMoves(state, question);
   const lines = plans.map(({ agent: { id }, moves }) => `${id}: ${moves.map((move) => `${move.task.key}>${move.to.id}`).toSorted().join(' ')}`);
   if (why === undefined || result === '') expect(why ?? lines.join(', ')).toBe(result);
-  else expect(why).toContain(result);
+  else expect(wordsOf(why)).toContain(result);
   expect(freeRoom()).toEqual(before);
 });
