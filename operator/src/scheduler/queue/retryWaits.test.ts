@@ -21,7 +21,7 @@ test.each<[RetryWait['state'], boolean]>([
 test('a new leader finds that state in a status of 0.7.0, which has no causes', () => {
   const stored =
     'the retry waits for a node on which the job has not failed, until 2026-01-01T01:00:00Z at the latest, and evicts nothing meanwhile';
-  expect(showsPassedRoom(waiting({ summary: stored })).toBe(true);
+  expect(showsPassedRoom(waiting({ summary: stored }))).toBe(true);
   const without = stored.replace(', and evicts nothing meanwhile', '');
   expect(showsPassedRoom(waiting({ summary: without }))).toBe(false);
 });
