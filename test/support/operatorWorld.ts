@@ -6,7 +6,7 @@ import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
 import * as kinds from '../../common/schema/mezzoKinds.ts';
 import { PoolBook } from '../../operator/src/capacity/poolBook.ts';
-import { followGuests } from '../../operator/src/guests/guestBook.ts';
+import { followGuests } from '../../operator/src/guests/followGuests.ts';
 import { independentCaches, podCacheIn } from '../../operator/src/manager/watches.ts';
 import { Cache, type CacheOptions } from '../../operator/src/runtime/cache.ts';
 import { OwnEvictions } from '../../operator/src/runtime/ownEvictions.ts';

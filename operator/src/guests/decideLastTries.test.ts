@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { OwnerObject } from '../tasks/ownerKinds.ts';
-import type { GuestDemand } from './decideDemand.ts';
 import { decideLastTries } from './decideLastTries.ts';
+import type { GuestDemand } from './guestDemand.ts';
 import type { GuestPod } from './rules/members.ts';
 
 const podOf = (uid: string, phase: string, more: object = {}) =>

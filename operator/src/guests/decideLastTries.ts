@@ -1,7 +1,7 @@
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { isTracked } from '../tasks/jobTracking.ts';
 import type { OwnerObject } from '../tasks/ownerKinds.ts';
-import type { GuestDemand } from './decideDemand.ts';
+import type { GuestDemand } from './guestDemand.ts';
 import type { GuestPod } from './rules/members.ts';
 
 const INDEX_FAILURES = 'batch.kubernetes.io/job-index-failure-count';

@@ -2,9 +2,9 @@ import { expect, test } from '@jest/globals';
 import { type GuestShape, guestPod, namesOf, type Phase } from '../../../test/support/guestPod.ts';
 import type { Vacancy } from '../scheduler/holds/vacancy.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
+import { decideRolloutNeeds } from './decideRolloutNeeds.ts';
 import {
   blockedVacancy,
-  decideRolloutNeeds,
   decideSuccession,
   fitsIn,
   type Owner,

@@ -1,3 +1,7 @@
+// When a Deployment or another owner replaces a Pod, Mezzo holds the old Pod's room for the
+// successor, so that other work cannot take it in between. Such room is a *vacancy*. This file
+// decides which vacancies stay, which waiting Pods may take them, and how a rollout stands.
+
 import { NO_AGENT } from '../../../common/model/guest.ts';
 import { fits } from '../../../common/model/resources.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
@@ -11,7 +15,6 @@ import { type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { podSetKeysOf } from './guestBook.ts';
 import { type GuestPod, type Members, serves } from './rules/members.ts';
-import { ordinalOf } from './rules/owners.ts';
 
 export interface SuccessionFacts {
   /** The key of the PodSet that is being reconciled. */
@@ -27,7 +30,10 @@ export interface SuccessionFacts {
 export interface Owner extends OwnerObject {
   /** The name of the ReplicaSet of the new template, while a Pod of a rolling Deployment waits. */
   readonly current?: string | undefined;
-  /** True if `current` names the template that served last instead. See `withFallback`. */
+  /**
+   * True if the rollout has lost its last serving Pod. `current` then names that Pod's ReplicaSet
+   * instead, so that the template that works gets the room.
+   */
   readonly fallsBack?: boolean;
 }
 
@@ -51,11 +57,13 @@ export interface OfferedVacancy extends Vacancy {
 
 export interface Rollout {
   readonly deployment: Owner;
-  /** The number of replicas that have neither a place nor a vacancy. Further Pods are extra. */
+  /** The number of replicas that have neither a started Pod nor a vacancy. */
   readonly missing: number;
-  /** The number of further Pods that must run before an old one may be evicted. They are not extra. */
+  /** How many more Pods must run before the disruption budget lets an old one be evicted. */
   readonly lacking: number;
-  /** The `TaskGroup.growsTo` of the new Pods. */
+  /**
+   * Set if the new Pods are larger than the old ones: the most live Pods that the rollout needs.
+   */
   readonly growsTo?: number | undefined;
   readonly vacancies: readonly Vacancy[];
   /** Returns the live Pods of other revisions whose room a gated Pod may take. */
@@ -70,20 +78,26 @@ export interface Rollout {
  */
 export function decideSuccession(facts: SuccessionFacts): SuccessionPlan {
   const { key, vacancies } = facts;
-  const due = dueVacancies(facts);
-  const offered = due.map((vacancy) => ({ ...vacancy, takers: takersOf(vacancy, facts) }));
-  const isOwn = ({ jobKey, takers: [first] }: OfferedVacancy): boolean =>
-    ((first && podSetKeysOf(first)[0]) ?? jobKey) === key;
+  const needed = neededVacancies(facts);
+  const offered = needed.map((vacancy) => ({ ...vacancy, takers: takersOf(vacancy, facts) }));
+  // A vacancy goes to the PodSet of its first taker. Without a taker, it stays where it is.
+  const isOwn = ({ jobKey, takers: [first] }: OfferedVacancy): boolean => {
+    const takerKey = first && podSetKeysOf(first)[0];
+    return (takerKey ?? jobKey) === key;
+  };
   return {
-    unneeded: vacancies.filter((vacancy) => !due.includes(vacancy)),
-    ofRollout: due.filter((vacancy) => isLeftByRollout(vacancy, facts)),
+    unneeded: vacancies.filter((vacancy) => !needed.includes(vacancy)),
+    ofRollout: needed.filter((vacancy) => isLeftByRollout(vacancy, facts)),
     own: offered.filter(isOwn),
-    rollout: rolloutOf(facts, due),
+    rollout: rolloutOf(facts, needed),
     ...templateOrderOf(facts),
   };
 }
 
-/** New Pods get room before old ones, unless a started one does not serve: it may be broken. */
+/**
+ * New Pods get room before old ones. They do not if the rollout is paused, or if a started new Pod
+ * does not serve, because the new template may be broken.
+ */
 function templateOrderOf({ owner, ofOwner }: SuccessionFacts) {
   if (typeof owner !== 'object' || owner.current === undefined) return { overtaken: [] };
   const { current, spec } = owner;
@@ -105,17 +119,21 @@ export function blockedVacancy({
   if (!succession.isNumbered || typeof owner !== 'object') return undefined;
   if (owner.spec?.podManagementPolicy === 'Parallel') return undefined;
   const instance = Math.min(...ofOwner.gated.map(({ guest }) => guest.instance));
+  // A vacancy is *roomless* if no node has room for it any more.
   const own = vacancies.find((vacancy) => vacancy.instance === instance);
   if (own && !own.isRoomless) return undefined;
   const pods = Object.values(ofOwner).flat();
   const existing = new Set(pods.map(({ guest }) => guest.instance));
-  const vacancy = vacancies.find(
-    (each) => each.instance > instance && !existing.has(each.instance) && !(own && each.isRoomless),
-  );
+  const vacancy = vacancies.find((each) => {
+    const isBlocked = each.instance > instance && !existing.has(each.instance);
+    const isBetterThanOwn = own === undefined || !each.isRoomless;
+    return isBlocked && isBetterThanOwn;
+  });
   return vacancy && { vacancy, instance };
 }
 
-function dueVacancies({ owner, vacancies, ofOwner }: SuccessionFacts): readonly Vacancy[] {
+/** Returns the vacancies for which the owner still wants a Pod; all of them if it is unread. */
+function neededVacancies({ owner, vacancies, ofOwner }: SuccessionFacts): readonly Vacancy[] {
   const { succession, gangs } = ownerKindOf(vacancies[0]?.old.pod.guest?.owner);
   if (owner === undefined) return vacancies;
   if (owner === 'gone' || owner.metadata.deletionTimestamp !== undefined) return [];
@@ -124,15 +142,16 @@ function dueVacancies({ owner, vacancies, ofOwner }: SuccessionFacts): readonly 
   const staying = ofOwner.staying.filter(
     (pod) => !old.has(pod.metadata.uid) && agentOfPod(pod) !== NO_AGENT,
   );
-  if (gangs) return wantedVacancies(vacancies, staying, { kind: gangs, owner });
+  if (gangs) return neededByGangs(vacancies, staying, { kind: gangs, owner });
   const wanted = succession.wanted?.(owner) ?? 0;
   if (!succession.isNumbered) return vacancies.slice(0, Math.max(0, wanted - staying.length));
+  // A StatefulSet wants a range of ordinals.
   const first = owner.spec?.ordinals?.start ?? 0;
   return vacancies.filter(({ instance }) => instance >= first && instance < first + wanted);
 }
 
-/** Returns the vacancies of an owner of gangs that its parts still need. */
-function wantedVacancies(
+/** Keeps as many vacancies for each part of a gang, such as its workers, as the part lacks Pods. */
+function neededByGangs(
   vacancies: readonly Vacancy[],
   staying: readonly GuestPod[],
   { kind, owner }: { readonly kind: GangKind; readonly owner: KubeObject },
@@ -140,16 +159,22 @@ function wantedVacancies(
   if (kind.isStopped(owner)) return [];
   const ofPart = Map.groupBy(staying, ({ guest }) => `${guest.set} ${guest.gang?.part}`);
   const filled = new Map([...ofPart].map(([key, pods]) => [key, pods.length]));
-  return vacancies.filter(({ old: { pod } }) => {
+  const needed: Vacancy[] = [];
+  for (const vacancy of vacancies) {
+    const { pod } = vacancy.old;
     const gang = kind.gangOf(owner, pod.metadata);
     // A stored vacancy has its part, but not the labels that name it.
     const part = gang?.parts.find(({ name }) => name === (gang.part ?? pod.guest?.gang?.part));
-    if (gang === undefined || part === undefined) return true;
+    if (gang === undefined || part === undefined) {
+      needed.push(vacancy);
+      continue;
+    }
     const key = `${pod.guest?.set} ${part.name}`;
     const count = (filled.get(key) ?? 0) + 1;
     filled.set(key, count);
-    return !gang.isUnwanted && count <= part.count;
-  });
+    if (!gang.isUnwanted && count <= part.count) needed.push(vacancy);
+  }
+  return needed;
 }
 
 /** The room of a member stays in its gang and part. */
@@ -160,7 +185,8 @@ const followsMember = ({ guest }: GuestPod, { pod: old }: Vacancy['old']): boole
 function isLeftByRollout({ old }: Vacancy, { owner, ofOwner }: SuccessionFacts): boolean {
   // The Pods of a gang have several templates, so other revisions among them show no rollout.
   if (ownerKindOf(old.pod.guest?.owner).gangs) return false;
-  const { replicas = 0, updatedReplicas = 0 } = (owner !== 'gone' && owner?.status) || {};
+  const status = owner === 'gone' ? undefined : owner?.status;
+  const { replicas = 0, updatedReplicas = 0 } = status ?? {};
   return (
     updatedReplicas < replicas ||
     ofOwner.gated.some((pod) => revisionOf(pod) !== revisionOf(old.pod))
@@ -168,8 +194,10 @@ function isLeftByRollout({ old }: Vacancy, { owner, ofOwner }: SuccessionFacts):
 }
 
 /**
- * The Pods of a new revision come first, or a rollout would get nowhere. If they cannot start in the
- * room, it goes back to the revision that had it.
+ * Returns the waiting Pods that may take a vacancy. Pods of another revision come first, or a
+ * rollout would get nowhere. If they could not start in the room (`isUnusable`), it goes back to
+ * the revision that had it. If Mezzo has evicted the old Pod for one ReplicaSet, that is the
+ * `heir`.
  */
 function takersOf(
   { old, instance, isUnusable, heir }: Vacancy,
@@ -200,24 +228,6 @@ export function fitsIn(pod: GuestPod, old: Vacancy['old']): boolean {
   );
 }
 
-/** True while a service has live or waiting replicas of several ReplicaSets. */
-export const hasRevisions = ({ gated, staying }: Members): boolean =>
-  new Set([...gated, ...staying].map(replicaSetOf)).size > 1;
-
-/** True if a member of a StatefulSet waits while a later one runs. An ordered set cannot scale down then. */
-export function hasGap({ gated, staying }: Members): boolean {
-  if (gated[0]?.guest.owner.kind !== 'StatefulSet') return false;
-  const first = Math.min(...gated.map((pod) => ordinalOf(pod) ?? Infinity));
-  return staying.some((pod) => (ordinalOf(pod) ?? 0) > first);
-}
-
-/** Returns the live Pods that a StatefulSet needs before it removes its surplus members; 0 without any. */
-function sizeForScaleDown({ staying }: Members, { spec }: Owner): number {
-  const { replicas = 1, ordinals: { start = 0 } = {} } = spec ?? {};
-  const surplus = staying.filter((pod) => (ordinalOf(pod) ?? 0) >= start + replicas).length;
-  return surplus === 0 ? 0 : replicas + surplus;
-}
-
 /** True while a Pod of a Deployment waits, and another revision has a Pod or has left room. */
 export function isRollingOut({ gated, staying, leaving }: Members, left: readonly Vacancy[]) {
   if (gated[0]?.guest.owner.kind !== 'Deployment') return false;
@@ -228,49 +238,18 @@ export function isRollingOut({ gated, staying, leaving }: Members, left: readonl
 export const replicaSetOf = (pod: GuestPod): string => controllerOf(pod)?.name ?? '';
 
 /**
- * A Deployment of one replica cannot shrink without losing its service, and `maxUnavailable: 0`
- * forbids shrinking. The new Pods of these Deployments look for room like any other Pod.
+ * True if the Deployment may stop an old Pod before a new one runs. With one replica it would lose
+ * its service, and `maxUnavailable: 0` forbids it.
  */
-function canShrink({ spec }: OwnerObject): boolean {
+export function canShrink({ spec }: OwnerObject): boolean {
   const { maxUnavailable = '25%' } = spec?.strategy?.rollingUpdate ?? {};
   return (spec?.replicas ?? 1) > 1 && Number.parseInt(String(maxUnavailable), 10) !== 0;
 }
 
-export interface RolloutNeeds {
-  /** See `Workload.rolloutSize`. */
-  readonly size: number;
-  readonly replicas: number;
-}
-
-/** Returns undefined outside of a rollout. */
-export function decideRolloutNeeds(
-  ofOwner: Members,
-  owner: SuccessionFacts['owner'],
-): RolloutNeeds | undefined {
-  const size = rolloutSizeOf(ofOwner, owner);
-  if (size === 0) return undefined;
-  const { staying } = ofOwner;
-  const { replicas = 1 } = (typeof owner === 'object' && owner.spec) || {};
-  // The margin is for the extra Pod. It protects no second old Pod while no new one finds room.
-  const isUntouched = staying.length >= size && new Set(staying.map(replicaSetOf)).size === 1;
-  return { size: isUntouched ? 1 : size, replicas };
-}
-
 /**
- * Returns how many live Pods a service needs for its rollout: one that serves and one that is being
- * replaced, or one more than its replicas if it cannot shrink.
- */
-function rolloutSizeOf(ofOwner: Members, owner: SuccessionFacts['owner']): number {
-  if (typeof owner === 'object' && hasGap(ofOwner)) return sizeForScaleDown(ofOwner, owner);
-  if (!hasRevisions(ofOwner) || owner === 'gone' || owner?.spec?.paused) return 0;
-  // A Deployment that is cut down keeps waiting Pods of its old template after the last one has run.
-  if (ofOwner.staying.every((pod) => replicaSetOf(pod) === owner?.current)) return 0;
-  return owner === undefined || canShrink(owner) ? 2 : (owner.spec?.replicas ?? 1) + 1;
-}
-
-/**
- * True if a waiting new Pod is too large for the room of an old one. It is false while an old Pod waits,
- * or a rollout would win the replicas for which the Deployment had no room.
+ * True if a waiting new Pod is too large for the room of an old one. It is false while an old Pod
+ * waits too. The Deployment then lacked room before its rollout, and must not gain it by rolling
+ * out.
  */
 function isGrowing({ gated, staying }: Members, { current, spec }: Owner): boolean {
   const isOld = (pod: GuestPod) => replicaSetOf(pod) !== current;
@@ -279,6 +258,10 @@ function isGrowing({ gated, staying }: Members, { current, spec }: Owner): boole
   return staying.some((pod) => isOld(pod) && !fits(resources, taskViewOf(pod).resources));
 }
 
+/**
+ * Returns undefined unless a rollout can use the room of old Pods. In any other rollout, the new
+ * Pods look for room like any Pod.
+ */
 function rolloutOf(
   { owner, ofOwner }: SuccessionFacts,
   vacancies: readonly Vacancy[],
@@ -288,10 +271,11 @@ function rolloutOf(
   const { replicas = 1 } = owner.spec ?? {};
   const { gated, staying, leaving } = ofOwner;
   const placed = staying.length + vacancies.length;
+  const minHealthy = staying[0]?.budget?.desiredHealthy ?? 1;
   return {
     deployment: owner,
     missing: Math.max(0, replicas - placed),
-    lacking: Math.max(0, (staying[0]?.budget?.desiredHealthy ?? 1) + 1 - placed),
+    lacking: Math.max(0, minHealthy + 1 - placed),
     growsTo: isGrowing(ofOwner, owner) ? replicas + 1 : undefined,
     vacancies,
     predecessorsOf: (pod) =>

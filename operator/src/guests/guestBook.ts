@@ -1,6 +1,12 @@
+// Adds derived fields to each Pod in the operator's cache. They are never written to Kubernetes.
+// - `guest`: the role, tier, PodSet and other terms of another controller's Pod.
+// - `protectedBy` and `budget`: what limits the eviction of the Pod.
+// - `payer`: the role that pays for one of Mezzo's own Pods, if its recorded role may not.
+// The cache passes each Pod through `withGuest`. `followGuests.ts` repeats that when an input
+// changes.
+
 import {
   ADMITTED_AS,
-  GUEST_SETTING,
   type Guest,
   isInfrastructure,
   NAMESPACE_ADMIT,
@@ -11,57 +17,34 @@ import {
   podSetKeyOf,
 } from '../../../common/model/guest.ts';
 import { equalJson } from '../../../common/model/hash.ts';
-import { keyOf } from '../../../common/model/keys.ts';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
-import {
-  NAMESPACE_PRIORITIES,
-  NAMESPACE_QUEUES,
-  parseQueues,
-} from '../../../common/model/queues.ts';
-import { roleLabel } from '../../../common/model/rolePaths.ts';
+import { NAMESPACE_PRIORITIES, NAMESPACE_QUEUES } from '../../../common/model/queues.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { namedRoleOf, pathsByAge } from '../../../common/schema/givenRoles.ts';
-import { daemonNodeOf, owningPodOf, parentNameOf } from '../../../common/schema/guestOwner.ts';
-import {
-  hasOtherScheduler,
-  settingOf,
-  waivesProtection,
-} from '../../../common/schema/guestTier.ts';
+import { namedRoleOf } from '../../../common/schema/givenRoles.ts';
+import { owningPodOf, parentNameOf } from '../../../common/schema/guestOwner.ts';
+import { hasOtherScheduler, waivesProtection } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
 import { startsAsStep } from '../../../common/schema/steps.ts';
 import { isNodeReady } from '../capacity/agents.ts';
-import {
-  accessChanges,
-  deletedRoleEvents,
-  gatherRoles,
-  gatherTenancy,
-} from '../capacity/namespaceRoles.ts';
+import { gatherTenancy } from '../capacity/namespaceRoles.ts';
 import { budgetOfPod, protectingBudget } from '../placement/protectingBudget.ts';
-import type { Cache, CacheEvent } from '../runtime/cache.ts';
-import { isSpecChange } from '../runtime/controller.ts';
 import { cacheKey } from '../runtime/objectIndex.ts';
 import type { World } from '../runtime/world.ts';
-import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
-import { agentOfPod, foreignGateOf } from '../tasks/agentOfPod.ts';
+import { hasAdmissionGate } from '../tasks/admittedAs.ts';
+import { agentOfPod } from '../tasks/agentOfPod.ts';
 import { disruptionTargetOf } from '../tasks/endCause.ts';
 import { isRepeated } from '../tasks/essential.ts';
 import { isReplica, leavesRoom } from '../tasks/ownerKinds.ts';
 import { timeOf } from '../tasks/podTimes.ts';
-import { isUserBudget } from '../tasks/rules/jobBudget.ts';
-import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { isCreatedByMezzo, recordedRoleOf } from '../tasks/taskView.ts';
 import { decideGuest, type GuestFacts } from './decideGuest.ts';
-import { followAllowances, gatherAllowanceFacts } from './gatherAllowances.ts';
-import { closedRoleKeysOf, IN_CLOSED_ROLE } from './rules/allowances.ts';
+import { gatherAllowanceFacts } from './gatherAllowances.ts';
 import { isLive, type Members, membersAmong } from './rules/members.ts';
 import { ordinalOf } from './rules/owners.ts';
 import { decidePayer } from './rules/payer.ts';
-import { POD_GROUP, podGroupKeysOf } from './rules/podGroups.ts';
-import { readingKeysOf } from './rules/readings.ts';
 
-type Sources = Pick<
+export type Sources = Pick<
   World,
   | 'namespaces'
   | 'roles'
@@ -83,52 +66,7 @@ export const podSetKeysOf = ({ guest, metadata }: Pod): readonly string[] =>
 export const replicasOf = ({ pods }: Pick<World, 'pods'>, owner = ''): Members =>
   membersAmong(pods.byIndex('guestOwner', owner).filter(isReplica));
 
-/** The name of an index, and its only key. */
-export const UNPLACED = 'unplaced';
-
-export const UNBOUND_DAEMONS = 'unboundDaemons';
-
-export const GUEST_INDEXERS = {
-  /** The guests of DaemonSets that are admitted but not bound, or that wait for nothing but quota. */
-  [UNBOUND_DAEMONS]: (pod: Pod) => {
-    if (pod.spec.nodeName || !daemonNodeOf(pod) || !isLive(pod)) return [];
-    if (admittedAsOf(pod) !== undefined) return ['admitted'];
-    return hasAdmissionGate(pod) && !pod.guest?.fault && !foreignGateOf(pod) ? ['gated'] : [];
-  },
-  podSet: podSetKeysOf,
-  guestOwner: (pod: Pod) => [ownerKeyOfPod(pod) ?? []].flat(),
-  reading: readingKeysOf,
-  [IN_CLOSED_ROLE]: closedRoleKeysOf,
-  [POD_GROUP]: podGroupKeysOf,
-  /** The live Pods that expect children, by namespace. */
-  parents: (pod: Pod) =>
-    pod.guest?.gang?.childResources && isLive(pod) ? [pod.metadata.namespace ?? ''] : [],
-  /** Guests without a node, as `gated` or `admitted`. */
-  unboundGuest: ({ guest, spec, metadata }: Pod) => {
-    if (guest === undefined || spec.nodeName || metadata.deletionTimestamp) return [];
-    if (guest.isWaiting) return ['gated'];
-    return guest.admittedAtMs === undefined ? [] : ['admitted'];
-  },
-  /** The guests that were admitted without a node, and still wait. */
-  [UNPLACED]: (pod: Pod) =>
-    pod.guest?.isWaiting && isLive(pod) && admittedAsOf(pod)?.unplaced ? [UNPLACED] : [],
-  /** The objects whose changes may change the terms of a Pod. */
-  dependsOn: (pod: Pod) => {
-    const { namespace } = pod.metadata;
-    if (isCreatedByMezzo(pod)) return [`Namespace/${namespace}`];
-    const shared = pod.guest?.reading?.member?.settings[GUEST_SETTING.role];
-    const [role, parent] = [settingOf(pod, GUEST_SETTING.role) ?? shared, parentNameOf(pod)];
-    return [
-      `Namespace/${namespace}`,
-      ...[role ?? [], pod.guest?.role ?? [], pod.guest?.closed?.role ?? []]
-        .flat()
-        .map((name) => `Role/${roleLabel(name)}`),
-      ...(parent === undefined ? [] : [`Pod/${namespace}/${parent}`]),
-    ];
-  },
-};
-
-const settingsOf = (namespace: KubeObject | undefined) => ({
+export const settingsOf = (namespace: KubeObject | undefined) => ({
   namespaceRole: namedRoleOf(namespace),
   queues: namespace?.metadata.annotations?.[NAMESPACE_QUEUES],
   priorityClasses: namespace?.metadata.annotations?.[NAMESPACE_PRIORITIES],
@@ -138,18 +76,13 @@ const settingsOf = (namespace: KubeObject | undefined) => ({
   namesTier: waivesProtection(namespace),
 });
 
-function rolesNamedBy(namespace: KubeObject): readonly (string | undefined)[] {
-  const { namespaceRole, queues = '' } = settingsOf(namespace);
-  return [namespaceRole, ...parseQueues(queues).values()];
-}
-
 /** Returns what the namespace of a Pod says about its guests. */
 export const namespaceSettingsOf = ({ namespaces }: Sources, { metadata }: Pod) =>
   settingsOf(namespaces.get({ name: metadata.namespace ?? '' }));
 
 /**
- * Returns the Pod with a current `guest`, by which the rest of the operator treats it as a task.
- * Returns the same object if nothing changed.
+ * Returns the Pod with current derived fields, by which the rest of the operator treats it as a
+ * task. Returns the same object if nothing changed. `former` is the cached version of the Pod.
  */
 export function withGuest(world: Sources, pod: Pod, former?: Pod): Pod {
   return withProtection(
@@ -158,7 +91,7 @@ export function withGuest(world: Sources, pod: Pod, former?: Pod): Pod {
   );
 }
 
-/** Returns a cached Pod as it would be if its namespace were admitted. */
+/** Returns a cached Pod as it would be if its namespace had the label `mezzo.dev/admit=true`. */
 export function asIfAdmitted(world: Sources, pod: Pod): Pod {
   if (isCreatedByMezzo(pod)) return pod;
   const parent = parentOf(world, pod);
@@ -166,6 +99,7 @@ export function asIfAdmitted(world: Sources, pod: Pod): Pod {
   return withProtection(world, withTerms(world, pod, pod, supposed));
 }
 
+/** Returns the Pod with a current `guest`. `supposed` replaces facts, for a preview. */
 function withTerms(
   world: Sources,
   pod: Pod,
@@ -174,12 +108,14 @@ function withTerms(
 ): Pod {
   const { namespace = '' } = pod.metadata;
   const node = world.nodes.get({ name: pod.spec.nodeName ?? '' });
-  const reading = (former ?? pod).guest?.reading;
+  // The cached version remembers what Mezzo has read of the Pod's owner.
+  const cached = former ?? pod;
+  const reading = cached.guest?.reading;
   const decided = decideGuest(pod, {
     ...namespaceSettingsOf(world, pod),
     awaitsNamespace: !supposed && !world.namespaces.get({ name: namespace }),
     tenancy: () => gatherTenancy(world),
-    allowances: gatherAllowanceFacts(world, pod, former ?? pod),
+    allowances: gatherAllowanceFacts(world, pod, cached),
     parent: parentOf(world, pod, reading),
     ownsPods: ownsPods(world, pod),
     isNodeDown: node !== undefined && !isNodeReady(node),
@@ -190,23 +126,28 @@ function withTerms(
     hasParents: () => world.pods.byIndex('parents', namespace).length > 0,
     ...supposed,
   });
-  const { hintEndedMs, evictedFor = ownEvictionOf(world, pod) } = (former ?? pod).guest ?? {};
-  const isPlain = hintEndedMs === undefined && evictedFor === undefined;
-  const guest = decided && !isPlain ? { ...decided, hintEndedMs, evictedFor } : decided;
+  // Other code sets these two fields, so they are carried over.
+  const { hintEndedMs, evictedFor = ownEvictionOf(world, pod) } = cached.guest ?? {};
+  const hasEither = hintEndedMs !== undefined || evictedFor !== undefined;
+  const guest = decided && hasEither ? { ...decided, hintEndedMs, evictedFor } : decided;
   if (equalJson(guest, pod.guest)) return pod;
   if (guest === undefined) return { ...pod, guest };
   return { ...pod, guest, metadata: { ...pod.metadata, annotations: annotationsOf(pod, guest) } };
 }
 
+/** Returns why this process has evicted a terminating Pod, if it has. */
 const ownEvictionOf = ({ evictions }: Sources, pod: Pod): string | undefined =>
   pod.metadata.deletionTimestamp === undefined
     ? undefined
     : evictions.reasonOf(pod.metadata.uid ?? '')?.why;
 
-const ownsPods = ({ pods }: Sources, { metadata }: Pod): boolean =>
+export const ownsPods = ({ pods }: Sources, { metadata }: Pod): boolean =>
   pods.byIndex('dependsOn', `Pod/${cacheKey(metadata)}`).some(isLive);
 
-/** Returns the Pod with a current `budget` and `protectedBy`, so that no guarantee counts on its room. */
+/**
+ * Returns the Pod with a current `budget` and `protectedBy`. No role's guarantee may count on the
+ * room of a protected Pod, because Mezzo may be unable to evict it.
+ */
 function withProtection(world: Sources, pod: Pod): Pod {
   const { guest, metadata } = pod;
   const tier = guest?.tier ?? metadata.labels?.[LABEL.tier];
@@ -216,6 +157,7 @@ function withProtection(world: Sources, pod: Pod): Pod {
   return isSame ? pod : { ...pod, protectedBy, budget };
 }
 
+/** Names what keeps Mezzo from evicting a preemptible Pod; undefined if nothing does. */
 function protectionOf(world: Sources, pod: Pod): string | undefined {
   const { guest, metadata } = pod;
   if (guest !== undefined && (guest.hasOwnNode || hasOtherScheduler(pod) || isInfrastructure(pod)))
@@ -236,13 +178,18 @@ function withPayer(world: Sources, pod: Pod): Pod {
   return payer === pod.payer ? pod : { ...pod, payer };
 }
 
-/** A binding sets the node together with the condition PodScheduled. */
+/**
+ * A binding also adds the condition PodScheduled. So a Pod with a node and no conditions was
+ * created with that node.
+ */
 const isCreatedOnNode = ({ spec, status }: Pod): boolean =>
   Boolean(spec.nodeName) && (status?.conditions ?? []).length === 0;
 
 /**
- * A Pod that has a parent passes nothing on, so a cycle of owners cannot be revised for ever. The
- * owner of a controller is a parent only if it expects children.
+ * Returns the Pod whose role and gang this Pod may inherit, such as the driver of a Spark executor.
+ * The parent owns the child itself, or it owns the child's controller and has declared that it
+ * expects children. A Pod that has a parent is no parent itself, or a cycle of owners would be
+ * revised for ever.
  */
 function parentOf({ pods }: Sources, child: Pod, reading = child.guest?.reading): Pod | undefined {
   const [name, namespace = ''] = [parentNameOf(child, reading), child.metadata.namespace];
@@ -251,21 +198,23 @@ function parentOf({ pods }: Sources, child: Pod, reading = child.guest?.reading)
   return owningPodOf(child) || pod.guest?.gang?.childResources ? pod : undefined;
 }
 
-const OF_TASKS: ReadonlySet<string> = new Set([...Object.values(ANNOTATION), ADMITTED_AS]);
+const TASK_ANNOTATIONS: ReadonlySet<string> = new Set([...Object.values(ANNOTATION), ADMITTED_AS]);
+// Those of them that are valid on a gated guest, on one that Mezzo has not admitted, and on one that it has.
 const OF_GATED: readonly string[] = [ANNOTATION.priority];
 const OF_COUNTED = [...OF_GATED, ANNOTATION.endedFirst, ANNOTATION.resources];
 const OF_ADMITTED = [...OF_COUNTED, ADMITTED_AS, ANNOTATION.agent, ANNOTATION.reserved];
 
 /**
- * Leaves out the annotations of tasks that Mezzo cannot have written, such as `mezzo.dev/lost`. A
- * Pod that its StatefulSet deletes is marked as restarting, so that its place is kept.
+ * Returns the annotations that the operator should see on a guest. It leaves out those of Mezzo's
+ * that Mezzo cannot have written on this Pod, such as `mezzo.dev/lost`. A Pod that its StatefulSet
+ * deletes is marked as restarting, so that its room is kept for its successor.
  */
 function annotationsOf(pod: Pod, guest: Guest): Record<string, string> {
   const { annotations = {} } = pod.metadata;
   const ungated = guest.admittedAtMs === undefined ? OF_COUNTED : OF_ADMITTED;
   const valid = hasAdmissionGate(pod) ? OF_GATED : ungated;
   const kept = Object.entries(annotations).filter(
-    ([key]) => !OF_TASKS.has(key) || valid.includes(key),
+    ([key]) => !TASK_ANNOTATIONS.has(key) || valid.includes(key),
   );
   if (
     ordinalOf(pod, guest.reading) !== undefined &&
@@ -274,56 +223,4 @@ function annotationsOf(pod: Pod, guest: Guest): Record<string, string> {
   )
     kept.push([ANNOTATION.intent, 'restart']);
   return Object.fromEntries(kept);
-}
-
-/** Revises the cached Pods when an object changes on which their terms depend. */
-export function followGuests(world: Sources, pods: Pick<Cache<Pod>, 'revise'>): void {
-  const revisePod = (pod: Pod) => pods.revise(keyOf(pod), (held) => withGuest(world, held, held));
-  const revise = (index: string, value: string) =>
-    world.pods.byIndex(index, value).forEach(revisePod);
-  followAllowances(world, revisePod);
-  // A role that is given to one namespace closes to the others.
-  accessChanges(world).subscribe((concerns) => {
-    if (world.pods.size === 0) return;
-    for (const path of pathsByAge(gatherRoles(world)))
-      if (concerns('', path)) revise('dependsOn', `Role/${roleLabel(path)}`);
-  });
-  world.namespaces.subscribe((event) => {
-    const before = event.kind === 'modified' ? event.previous : undefined;
-    if (!before || !equalJson(settingsOf(before), settingsOf(event.object)))
-      revise('dependsOn', `Namespace/${event.object.metadata.name}`);
-  });
-  const followRole = (event: CacheEvent<RoleObject>): void => {
-    if (!isSpecChange(event)) return;
-    const { path } = event.object.spec;
-    const names: readonly unknown[] = [path, roleLabel(path)];
-    revise('dependsOn', `Role/${roleLabel(path)}`);
-    const versions = event.kind === 'modified' ? [event.object, event.previous] : [event.object];
-    const lists = versions.map(({ spec }) => spec.namespaces ?? []);
-    // A list concerns the namespaces that it excludes too.
-    const isListChange = !equalJson(lists[0], lists[1] ?? []);
-    for (const namespace of world.namespaces.list())
-      if (isListChange || rolesNamedBy(namespace).some((name) => names.includes(name)))
-        revise('dependsOn', `Namespace/${namespace.metadata.name}`);
-  };
-  world.roles.subscribe(followRole);
-  deletedRoleEvents(world).subscribe(followRole);
-  world.budgets.subscribe((event) => {
-    const before = event.kind === 'modified' ? event.previous.status : undefined;
-    const isResized = before?.desiredHealthy !== event.object.status?.desiredHealthy;
-    if ((isSpecChange(event) || isResized) && isUserBudget(event.object))
-      revise('dependsOn', `Namespace/${event.object.metadata.namespace}`);
-  });
-  world.nodes.subscribe((event) => {
-    const wasReady = event.kind !== 'modified' || isNodeReady(event.previous);
-    if (wasReady !== isNodeReady(event.object)) revise('node', event.object.metadata.name);
-  });
-  world.pods.subscribe((event) => {
-    if (event.kind !== 'modified' || !equalJson(event.object.guest, event.previous.guest))
-      revise('dependsOn', `Pod/${cacheKey(event.object.metadata)}`);
-    const name = parentNameOf(event.object);
-    const parent = name && world.pods.get({ ...keyOf(event.object), name });
-    if (parent && parent.guest && (parent.guest.ownsPods === true) !== ownsPods(world, parent))
-      revisePod(parent);
-  });
 }

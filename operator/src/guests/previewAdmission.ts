@@ -13,7 +13,7 @@ import { readJobOf, whyJobWouldFail } from '../tasks/jobTracking.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { asIfAdmitted, podSetKeysOf } from './guestBook.ts';
 import type { ReadTools } from './guestTools.ts';
-import { CONCURRENT_READS } from './podSetQueues.ts';
+import { CONCURRENT_READS } from './podSetClaims.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
 import { gatherSupposedClaims, supposeDemand } from './supposeDemand.ts';
 

@@ -6,8 +6,8 @@ import { admittedAsOf } from '../tasks/admittedAs.ts';
 import { isRepeated } from '../tasks/essential.ts';
 import { killTask } from '../tasks/killTask.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
-import type { GuestDemand } from './decideDemand.ts';
 import { namespaceSettingsOf } from './guestBook.ts';
+import type { GuestDemand } from './guestDemand.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
 import type { RolloutOptions } from './stuckRollouts.ts';
 

@@ -17,7 +17,6 @@ import { withPoolWait } from '../scheduler/queue/poolWaits.ts';
 import { killTask } from '../tasks/killTask.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
-import type { GuestDemand } from './decideDemand.ts';
 import {
   decideRolloutStep,
   isOwedPod,
@@ -27,6 +26,7 @@ import {
 } from './decideRolloutStep.ts';
 import { type Rollout, replicaSetOf } from './decideSuccession.ts';
 import { replicasOf } from './guestBook.ts';
+import type { GuestDemand } from './guestDemand.ts';
 import type { GuestTools } from './guestTools.ts';
 import { newPodSet, savePodSet } from './podSetObjects.ts';
 import type { PodSetQueue } from './podSetQueues.ts';

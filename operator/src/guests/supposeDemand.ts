@@ -8,7 +8,7 @@ import { decideGuestGang } from './decideGuestGang.ts';
 import { decideQueueEntries } from './decideQueueEntries.ts';
 import { gatherGangBounds } from './gatherGangBounds.ts';
 import type { ReadTools } from './guestTools.ts';
-import { CONCURRENT_READS, gatherClaimsOf } from './podSetQueues.ts';
+import { CONCURRENT_READS, gatherClaimsOf } from './podSetClaims.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
 import { needsOf } from './rules/needs.ts';
 

@@ -96,7 +96,11 @@ export class UnboundGuests {
   };
 
   /** Admits the Pods of other schedulers without an agent, as far as their role's limits allow. */
-  readonly passOn = ({ blocked, entries, unbound: earlier }: PodSetQueue): Promise<void> => {
+  readonly admitForOtherSchedulers = ({
+    blocked,
+    entries,
+    unbound: earlier,
+  }: PodSetQueue): Promise<void> => {
     const { launcher, clock, consumption } = this.#options;
     const due = [...blocked.keys()].filter((pod) => blocked.get(pod) === AWAITS_QUOTA);
     if (due.length === 0) return Promise.resolve();

@@ -10,7 +10,8 @@ import type { Cache } from '../../runtime/cache.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
 import { isEvicted } from '../../tasks/endCause.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import { namespaceSettingsOf, UNBOUND_DAEMONS } from '../guestBook.ts';
+import { namespaceSettingsOf } from '../guestBook.ts';
+import { UNBOUND_DAEMONS } from '../guestIndexes.ts';
 import type { GuestTools } from '../guestTools.ts';
 import { isHeldToLimits } from '../rules/unchecked.ts';
 

@@ -102,7 +102,7 @@
 
 - name: budgetedRolloutAwaitsOldPod
   bug: the extra Pod of a rollout reclaims nothing, although a budget needs all old Pods
-  file: guests/decideDemand.ts
+  file: guests/decideRolloutDemand.ts
   text: .slice(0, rollout.lacking);
   replacement: .slice(0, 0);
   scenario: swarm

@@ -1,0 +1,134 @@
+import { equalJson } from '../../../common/model/hash.ts';
+import { isoTime } from '../../../common/model/timestamps.ts';
+import { isKubeError } from '../../../common/ports/kubeApi.ts';
+import { MAX_STORED_SUCCESSORS } from '../../../common/schema/crd/podSet.ts';
+import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
+import { FIRST_PENDING_REPORT_MS } from '../placement/decidePendingReport.ts';
+import { decideWaitDelay } from '../runtime/rules/decideStatusDelay.ts';
+import type { StatusQuestions } from '../runtime/statusQuestions.ts';
+import { hasClaims } from '../tasks/hasClaims.ts';
+import type { GuestTools } from './guestTools.ts';
+import {
+  deletePodSet,
+  isBeingCreated,
+  neededUntilMs,
+  type PodSetStatus,
+  savePodSet,
+  waitingStatus,
+} from './podSetObjects.ts';
+import type { PodSetQueue, QueueOptions } from './podSetQueues.ts';
+import { describeHold, PodSetReports, type ReportOptions } from './podSetReports.ts';
+
+export interface StatusOptions
+  extends GuestTools,
+    Pick<QueueOptions, 'workloads' | 'successors'>,
+    Pick<ReportOptions, 'scheduler' | 'pace'> {
+  /** The open requests of users who want to know now why a PodSet waits. */
+  readonly questions: StatusQuestions;
+}
+
+/** The shortest time between two reports of a PodSet whose Pods wait. */
+const MIN_PAUSE_MS = FIRST_PENDING_REPORT_MS;
+const MAX_SETS = 10_000;
+
+/**
+ * Reports the state of a PodSet in events and in its status, as a step of its reconcile. Explanations
+ * and writes are expensive, so both are paced. The PodSet's object is stored only while its status
+ * has something to say.
+ */
+export class PodSetStatuses {
+  /**
+   * The PodSets whose reason for waiting needs no polling, each with the time from its last report
+   * until a Pod's event must be repeated. The controller removes the entry before each reconcile.
+   */
+  readonly stableForMs = new Map<string, number>();
+  readonly #options: StatusOptions;
+  readonly #reports: PodSetReports;
+  /** An entry expires when the pause after the PodSet's last report ends. */
+  readonly #pauses: ExpiringCache<true>;
+  readonly #writing = new Map<string, PodSetStatus>();
+
+  constructor(options: StatusOptions, reports: PodSetReports) {
+    this.#options = options;
+    this.#reports = reports;
+    this.#pauses = new ExpiringCache(options.clock, MAX_SETS);
+  }
+
+  /** True if the object has the status that a report is writing. Its event needs no reconcile. */
+  isBeingWritten(key: string, { status }: PodSetObject): boolean {
+    return equalJson(status ?? {}, this.#writing.get(key));
+  }
+
+  readonly report = async (queue: PodSetQueue): Promise<void> => {
+    const { kube, clock, workloads, scheduler, pace, questions } = this.#options;
+    const { key, entries, stuck } = queue;
+    const { status = {} } = workloads.objectOf(key) ?? {};
+    this.#reports.reportUnclearSize(queue);
+    const ignored = this.#reports.reportIgnoredSettings(queue);
+    this.#reports.reportUngated(queue, status);
+
+    const records = this.#recordsOf(queue);
+    const hasFault = queue.blocked.size > 0 || scheduler.rejectionOf(key) !== undefined;
+    // A plain wait has no fault and no records, so its report is never urgent.
+    const isPlain = !hasFault && !Object.values(records).some(Boolean);
+    const hasGatedPods = entries.size > 0;
+    if (hasGatedPods && !questions.isAsked(key) && this.#isPaused(key, isPlain)) return;
+    if (hasGatedPods) this.#pauses.set(key, true, MIN_PAUSE_MS);
+    const waiting = this.#reports.reportGated(queue, status, questions.isAsked(key));
+
+    const object = workloads.objectOf(key);
+    if (object === undefined) return pace.forget(key);
+    const fault = stuck.fault ?? stuck.warning;
+    const notes = { nowMs: clock.nowMs(), hold: describeHold(queue), fault, ignored };
+    // Gated Pods keep their stored reason until they have another.
+    const keepsReason = waiting === undefined && hasGatedPods;
+    const changes = { ...(keepsReason ? {} : waitingStatus(object, waiting, notes)), ...records };
+    const next = { ...object.status, ...changes };
+    questions.answer(key, { metadata: object.metadata, spec: object.spec, status: next });
+
+    const delayMs = waiting ? pace.waitMs(key, decideWaitDelay(object.status ?? {}, next)) : 0;
+    // A busy cluster delays the write. A newer reason would be stored no sooner, so a plain wait is
+    // not explained again until then.
+    if (isPlain && delayMs > MIN_PAUSE_MS && delayMs <= pace.mergeMs(key))
+      this.#pauses.set(key, true, delayMs);
+    if (delayMs > 0) return;
+    pace.forget(key);
+    // No watch reports a change of a claim, so Pods with claims are always polled.
+    if (waiting?.lastsMs !== undefined && !queue.members.gated.some(hasClaims))
+      this.stableForMs.set(key, waiting.lastsMs);
+
+    if (neededUntilMs(next) > clock.nowMs()) {
+      this.#writing.set(key, next);
+      await savePodSet(kube, object, changes)
+        .catch((error: unknown) => {
+          if (isKubeError(error, 'forbidden', 'notFound'))
+            this.#reports.reportUnstored(queue, error.message);
+          throw error;
+        })
+        .finally(() => this.#writing.delete(key));
+    } else if (!hasGatedPods && !isBeingCreated(object, clock.nowMs()))
+      await deletePodSet(kube, object);
+  };
+
+  /** Returns the fields of the status that record the state of the gang and the held room. */
+  #recordsOf({ key, pending, gang, stuck }: PodSetQueue) {
+    const { successors } = this.#options;
+    // The uids of the waiting Pods that replace drained ones.
+    const drained = pending.flatMap(({ task }) =>
+      successors.isDrained(task) && task.gatedUid ? [task.gatedUid] : [],
+    );
+    return {
+      gang: gang?.incomplete && { incompleteSince: isoTime(gang.incomplete.sinceMs) },
+      stuck: stuck.record,
+      successors: successors.storedFor(key),
+      drained: drained.length > 0 ? drained.slice(0, MAX_STORED_SUCCESSORS) : undefined,
+    };
+  }
+
+  /** A pause of up to `MIN_PAUSE_MS` delays every report. A longer one delays only a plain wait. */
+  #isPaused(key: string, isPlain: boolean): boolean {
+    const leftMs = this.#pauses.leftMs(key);
+    return leftMs > MIN_PAUSE_MS ? isPlain : leftMs > 0;
+  }
+}
