@@ -75,8 +75,9 @@ export function obstacleOn(
     failed === undefined ||
     (ignoresSpread && failed.code === 'TopologySpread')
   ) {
-    // A task in the room of victims borrows nothing anew. Otherwise it would have to evict further
-    // tasks, until the whole guarantee of a silent framework's role were free.
+    // The task fits on the agent, so only a quota can be in the way. Where it takes the room of
+    // leaving tasks, all unused guarantees count as lent. Otherwise it would have to evict further
+    // tasks, until even the guarantee of a framework that launches nothing were free.
     const lent = ifAllWereLent(forecast.quota);
     const quota = lent && forecast.leavingFrom(agent.id).length > 0 ? lent : forecast.quota;
     const veto = quotaVeto(quota, requestOn(host, group));
@@ -99,7 +100,8 @@ export function obstacleOn(
   }
   const { code, detail = '' } = failed;
   const lacks = check.lacks?.(host, group) ?? {};
-  const easing = {
+  // Which victims help depends on what the failed check reads.
+  const isEasedBy = {
     agent: () => false,
     podCount: () => true,
     resources: (task: TaskView) => amountOf(task.resources, detail) > 0,
@@ -111,7 +113,7 @@ export function obstacleOn(
   return {
     veto: failed,
     id: vetoText(failed),
-    isEasedBy: easing,
+    isEasedBy,
     lacks,
     shortage:
       code === 'Insufficient' ? { name: detail, amount: amountOf(lacks, detail) } : undefined,
@@ -131,8 +133,9 @@ function limitOf(veto: QuotaVeto, { tier }: TaskGroup): LimitInTheWay {
 }
 
 /**
- * Whether another choice of victims may succeed, although no further victim helps. A victim may free only
- * reserved room, and use up what its role borrows. Or the waiting task may have an affinity to it.
+ * Whether a chosen victim may itself have caused the obstacle, so that other victims may succeed.
+ * For example, the waiting task may have an affinity to the victim. Or the victim may free only
+ * reserved room, and use up the evictions that its role's borrowing allows.
  */
 export const mayBeCausedByVictims = ({ veto: { code } }: AgentObstacle): boolean =>
   code === 'Insufficient' ||

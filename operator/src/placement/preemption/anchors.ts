@@ -81,8 +81,9 @@ export class Anchors {
       if (planned.group.jobKey !== searching.jobKey && this.#matchesAffinity(task, planned))
         return true;
     const own = this.#byJob.get(searching.jobKey);
-    const rules = own?.size && this.countsFor(task, searching) && this.#rulesOf(searching);
-    if (!rules) return false;
+    if (!own?.size || !this.countsFor(task, searching)) return false;
+    const rules = this.#rulesOf(searching);
+    if (rules === undefined) return false;
     return [...own].some((planned) => breaksWithout(seenPodOf(task.pod), planned, rules));
   }
 

@@ -1,3 +1,5 @@
+/** A gang that falls below its minimum size stops as a whole. A search must allow for that loss. */
+
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -14,8 +16,9 @@ import { expectEnd, type PreemptionState } from './state.ts';
  */
 function strandedBy({ forecast, order }: PreemptionState, victim: TaskView): readonly TaskView[] {
   const { gang } = order.standingOf(victim);
-  const others = gang === undefined ? [] : forecast.stayingOf(victim.jobUid);
-  return gang !== undefined && spareAmong(gang, others) < 0 ? others : [];
+  if (gang === undefined) return [];
+  const others = forecast.stayingOf(victim.jobUid);
+  return spareAmong(gang, others) < 0 ? others : [];
 }
 
 /**
@@ -55,9 +58,12 @@ export function obstacleAfterGangs(
 ): AgentObstacle | undefined {
   const { forecast } = state;
   const first = obstacleOn(forecast, group, agent);
+  // An *anchor* is a running task that a planned task needs for such a rule. The *backing* of an
+  // agent says whether its free room can meet guarantees.
   const anchors = forecast.anchors?.mayExistFor(group) ? forecast.anchors : undefined;
   const backings = forecast.quota?.backings;
-  if (first !== undefined || (anchors ?? backings) === undefined) return first;
+  if (first !== undefined) return first;
+  if (anchors === undefined && backings === undefined) return undefined;
   const stranded = forecast
     .oneVictimPerGang()
     // Skip the waiting task's own job. An update removes the old task from the forecast like a

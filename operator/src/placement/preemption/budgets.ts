@@ -82,14 +82,14 @@ export class Budgets {
     if (pod.status?.phase === 'Pending' || pod.metadata.deletionTimestamp !== undefined)
       return undefined;
     const labels = pod.metadata.labels ?? {};
-    const [budget, other] = budgets.filter(({ spec }) => selects(spec?.selector, labels));
+    const [budget, second] = budgets.filter(({ spec }) => selects(spec?.selector, labels));
     if (budget === undefined) return undefined;
-    if (other !== undefined)
+    if (second !== undefined)
       return {
         left: 0,
-        cause: `by ${nameOf(budget)} and ${nameOf(other)}: Kubernetes evicts no Pod that more than one PodDisruptionBudget selects, so correct their selectors`,
+        cause: `by ${nameOf(budget)} and ${nameOf(second)}: Kubernetes evicts no Pod that more than one PodDisruptionBudget selects, so correct their selectors`,
       };
-    if (readySince(pod) === undefined && releasesUnready(budget)) return undefined;
+    if (readySince(pod) === undefined && allowsEvictingUnready(budget)) return undefined;
     return entryOf(this.#limits, budget, () => limitOfBudget(budget, this.#gated));
   }
 }
@@ -129,7 +129,7 @@ function describeGated(
   return `, because ${count} ${replicas} that Mezzo keeps waiting ${use} up ${disruptionsAllowed === 0 ? 'the' : 'part of the'} budget`;
 }
 
-function releasesUnready({ spec, status }: DisruptionBudget): boolean {
+function allowsEvictingUnready({ spec, status }: DisruptionBudget): boolean {
   const { currentHealthy = 0, desiredHealthy = 0 } = status ?? {};
   return (
     spec?.unhealthyPodEvictionPolicy === 'AlwaysAllow' ||

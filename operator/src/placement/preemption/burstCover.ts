@@ -1,3 +1,12 @@
+/**
+ * Work that is larger than its role's fair share could never run under that share. So it can get a
+ * *burst*: a period in which the fair shares of other roles do not evict it. A burst covers one task,
+ * or the minimum of a gang. `BurstCover` tells a search for victims which tasks and holds that are.
+ *
+ * Example: two equal roles share 64 GPUs, and a gang of role b needs 48. During its burst, role a
+ * cannot reclaim the 16 GPUs beyond b's share.
+ */
+
 import { minimumSizeOf } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
@@ -10,7 +19,7 @@ import { spareAmong } from '../gangParts.ts';
 import type { Essentials } from './essentials.ts';
 import type { TaskIndex } from './taskIndex.ts';
 
-/** A workload that may have a burst. That covers one task, or the minimum of a gang. */
+/** A workload whose status may record a burst. */
 export interface BurstOwner {
   readonly uid: string;
   readonly key: string;
@@ -23,10 +32,10 @@ type View = { index: TaskIndex; essentials?: Essentials; isGone?(task: TaskView)
 export const workloadUidOf = ({ jobUid, pod }: TaskView): string =>
   jobUid ?? pod.metadata.ownerReferences?.[0]?.uid ?? '';
 
-const isOfKind = (burst: Burst, role: string, size: Resources): boolean =>
+/** A burst matches all members of a gang in its role, or single tasks of at least its size. */
+const matchesBurst = (burst: Burst, role: string, size: Resources): boolean =>
   role === burst.role && (burst.tasks > 1 || fits(parseResources(burst.resources), size));
 
-/** Says which tasks and which held room the bursts keep from other fair shares. */
 export class BurstCover {
   /** By the uid of the workload. */
   readonly #bursts = new Map<string | undefined, Burst & { readonly key: string }>();
@@ -41,8 +50,10 @@ export class BurstCover {
 
   /**
    * Whether the fair share of `rival` may take the room of this work's burst, if it finds no other.
-   * A burst holds only against the roles that were ahead, and keeps no service down. It does not
-   * yield to a task that Mezzo only assumes a framework to want, because that may never start.
+   * A burst yields in two cases:
+   * - The rival is an essential task, whose service would otherwise stay down.
+   * - The rival's role is not among those that had used more, and so must wait (`holdsAgainst`).
+   *   That does not apply to a task that Mezzo only guesses a framework to want: it may never start.
    */
   yieldsTo(work: TaskView | TaskGroup, rival: TaskGroup): boolean {
     const burst = this.#bursts.get('pod' in work ? workloadUidOf(work) : work.jobUid);
@@ -54,11 +65,12 @@ export class BurstCover {
   }
 
   #yields(burst: Burst, rival: TaskGroup): boolean {
-    if ((this.#view.essentials?.lackedBy(rival) ?? 0) > 0) return true;
+    const essentialWaiting = this.#view.essentials?.lackedBy(rival) ?? 0;
+    if (essentialWaiting > 0) return true;
     return !rival.offer?.isGuess && !holdsAgainst(burst, rival.role);
   }
 
-  /** Returns the staying tasks of a workload that are of the kind for which it has a burst. */
+  /** Returns the tasks of a workload that match its burst, except terminating tasks and victims. */
   tasksOf(uid: string | undefined): readonly TaskView[] {
     const burst = this.#bursts.get(uid);
     if (burst === undefined) return [];
@@ -71,15 +83,15 @@ export class BurstCover {
     return all.filter((task) => !this.#view.isGone?.(task));
   }
 
-  /** Whether the task stays, and is of the kind for which its workload has a burst. */
+  /** Whether the task matches the burst of its workload, and is not terminating. */
   has(task: TaskView): boolean {
     const burst = this.#bursts.get(workloadUidOf(task));
-    if (!burst || task.deleting || !isOfKind(burst, task.role, task.resources)) return false;
+    if (!burst || task.deleting || !matchesBurst(burst, task.role, task.resources)) return false;
     // The parts of a gang may run in several pools.
     return burst.tasks > 1 || sharesPool(burst, this.#view.index.classOf(task).pool);
   }
 
-  /** Whether a burst would lose its work with this task. `gang` is the task's gang. */
+  /** Whether too few tasks of a burst would remain without this one. `gang` is the task's gang. */
   needs(task: TaskView, gang: TaskGroup['gang']): boolean {
     const burst = this.#bursts.get(workloadUidOf(task));
     if (burst === undefined || !this.has(task)) return false;
@@ -88,14 +100,17 @@ export class BurstCover {
     return gang.minCount <= burst.tasks && spareAmong(gang, others) < 0;
   }
 
-  /** Whether the group has a burst, whose work does not run yet or has lost a task. */
+  /** Whether the waiting group has a burst for which too few tasks run. */
   awaits(group: TaskGroup): boolean {
     const burst = this.#bursts.get(group.jobUid);
-    if (!burst || !isOfKind(burst, group.role, minimumSizeOf(group))) return false;
+    if (!burst || !matchesBurst(burst, group.role, minimumSizeOf(group))) return false;
     return this.tasksOf(group.jobUid).length < burst.tasks;
   }
 
-  /** Like `awaits`, but work that follows another burst keeps nobody out until that begins to end. */
+  /**
+   * Like `awaits`, with one exception. A burst may be due to take over the room of another workload's
+   * burst (`follows`). It keeps no room while all tasks of that other burst still run.
+   */
   keepsRoomFor(group: TaskGroup): boolean {
     if (!this.awaits(group)) return false;
     const follows = this.#bursts.get(group.jobUid)?.follows;

@@ -1,3 +1,9 @@
+/**
+ * The members of a gang communicate faster if they run close together. `closestSites` proposes sets
+ * of agents for that. A *level* is a topology label, such as the block or the rack, and a *domain* is
+ * the agents with one value of it. The members come in *batches* of equal tasks.
+ */
+
 import { isAuxiliary, type MemberBatch } from '../../../../common/model/gang.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import { fits, resourcesOf, subtract } from '../../../../common/model/resources.ts';
@@ -40,7 +46,10 @@ export function levelsOf(whole: Whole | undefined, domains: readonly Domain[]): 
   return levels.toSpliced(wider.length, 0, own);
 }
 
-/** Racks of two blocks may have one name. An agent without a label is a domain of its own. */
+/**
+ * Identifies an agent's domain by all levels, because racks of two blocks may have one name. An agent
+ * that lacks the last label is a domain of its own.
+ */
 const pathOf = ({ id, attributes }: AllocatorAgent, levels: Levels): string =>
   JSON.stringify(levels.map((key, at) => attributes[key] ?? (at === levels.length - 1 && [id])));
 
@@ -51,8 +60,8 @@ const divide = (agents: Domain, levels: Levels): Domain[] =>
 
 /**
  * Yields the sites that seem to have free room for a gang: those of the narrowest level first, and
- * within a level the fullest. Last come the undivided `domains`. Each is first cut down to the fewest
- * domains of the levels below it.
+ * within a level the fullest. Last come the undivided `domains`. Before a whole domain, it yields the
+ * fewest of that domain's subdomains that have enough room.
  *
  * Example: a gang of 5 finds racks with room for 4, 3 and 1. It takes the first and the last.
  */
@@ -71,23 +80,27 @@ export function* closestSites(
   const rooms = new Map<Domain, number>();
   const roomIn: RoomIn = (agents) =>
     entryOf(rooms, agents, () => roomWhenEmpty(agents.map(freeOn), group, counting));
-  const isOpen = (agent: AllocatorAgent): boolean =>
+  const takesMember = (agent: AllocatorAgent): boolean =>
     fits(group.resources, freeOn(agent).total) && obstacleOn(forecast, group, agent) === undefined;
-  const open = domains.map((agents) => agents.filter(isOpen));
-  const all = batches.reduce(
+  const usable = domains.map((agents) => agents.filter(takesMember));
+  // Auxiliary members, such as a launcher, need not be close to the others.
+  const countOfAll = batches.reduce(
     (sum, batch) => sum + (isAuxiliary(batch.group.gang) ? 0 : batch.count),
     0,
   );
   for (let depth = levels.length; depth >= 0; depth--) {
-    const [outer, inner] = [levels.slice(0, depth), levels.slice(depth)];
-    const roomy = open
+    const outer = levels.slice(0, depth);
+    const inner = levels.slice(depth);
+    const roomy = usable
       .flatMap((agents) => divide(agents, outer))
       .filter((agents) => roomIn(agents) >= count)
       .sort((left, right) => roomIn(left) - roomIn(right));
-    forecast.visits += open.flat().length;
-    for (const agents of roomy.toSpliced(MAX_TRIED / 2, roomy.length - MAX_TRIED)) {
-      // Smaller members may fit in the gaps. Otherwise they need as much room as the first ones.
-      for (const members of inner.length === 0 ? [] : new Set([count, all]))
+    forecast.visits += usable.flat().length;
+    const fullestAndEmptiest = roomy.toSpliced(MAX_TRIED / 2, roomy.length - MAX_TRIED);
+    // Later batches may fit in the gaps that the first leaves. If not, they need room of that size too.
+    const sizes = inner.length === 0 ? [] : new Set([count, countOfAll]);
+    for (const agents of fullestAndEmptiest) {
+      for (const members of sizes)
         yield siteOn(fewestDomains(agents, members, { levels: inner, roomIn }), levels);
       yield siteOn(agents, outer);
     }

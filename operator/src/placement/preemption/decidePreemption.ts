@@ -27,7 +27,7 @@ export interface PreemptionPlan extends Delay {
    * other agents than `agent`.
    */
   readonly victims: readonly TaskView[];
-  /** The rows of the table that allow these victims, and the name under which they are recorded. */
+  /** The `EVICTION_RULES` that allow these victims, and the name under which the status records them. */
   readonly rules: readonly EvictionRule[];
   readonly rule: PreemptionRule | undefined;
   /**
@@ -48,7 +48,7 @@ export interface Decision extends Pick<Drafted, 'changesAtMs'> {
 
 /**
  * Chooses agents and victims for the waiting tasks of one group, and adds these tasks to the
- * forecast.
+ * forecast. A *draft* is the provisional plan for one task.
  *
  * 1. Keep only the agents that would fit one waiting task if they were empty.
  * 2. Take the tasks one by one (`draftRoom`). Use free room if an agent has some. Otherwise search
@@ -88,21 +88,20 @@ export function decidePreemption(
       ? draftRoom(state, group, terms, agents)
       : draftGang(state, group, terms, domainsOf(forecast, agents, terms.whole));
   };
-  const draft = (terms: Wanted) => draftOrWait(state, group, terms, search);
-  // One victim can end a whole burst, so any other room comes first.
-  const beside =
-    draftBesideOffers(state, wanted, search) ??
-    (forecast.bursts.anyYieldsTo(group) && draft({ ...wanted, sparesBursts: true }));
-  let drafted = beside && beside.drafts.length > 0 ? beside : draft(wanted);
+  let drafted = draftBesideOffers(state, wanted, search);
+  // A burst lets large work exceed its share for a while. One victim can end it, so try other room first.
+  if (drafted === undefined && forecast.bursts.anyYieldsTo(group))
+    drafted = draftOrWait(state, group, { ...wanted, sparesBursts: true }, search);
+  if (!drafted?.drafts.length) drafted = draftOrWait(state, group, wanted, search);
   if (drafted.drafts.length === 0)
     drafted = draftOverLowerPriorities(state, group, { wanted, agents }, drafted);
   const { drafts, noPlan, changesAtMs } = drafted;
-  const rules = spareVictims(state, group, drafted, wanted);
+  const rulesByVictim = spareVictims(state, group, drafted, wanted);
   for (const each of drafts) each.victims = withBrokenGangs(state, each.victims);
   // `planOf` needs a forecast that contains neither the victims nor the waiting task. So remove the
   // waiting tasks here; `planOf` places each one again.
   for (const { placed } of drafts) forecast.unplace(placed);
-  const placed = drafts.map((each) => planOf(forecast, each, rules));
+  const placed = drafts.map((each) => planOf(forecast, each, rulesByVictim));
   const quotaRole = contestedQuota(forecast, group, placed);
   const plans = placed.map((plan) => ({ ...plan, quotaRole }));
   forecast.forget(group);
@@ -128,12 +127,13 @@ export function wouldEvict(state: PreemptionState, group: TaskGroup, wanted: Wan
 function draftBesideOffers(
   state: PreemptionState,
   wanted: Wanted,
-  draft: (terms: Wanted) => Drafted,
+  search: (terms: Wanted) => Drafted,
 ): Drafted | undefined {
-  const [{ forecast }, { whole, awaitedOffers }] = [state, wanted];
+  const { forecast } = state;
+  const { whole, awaitedOffers } = wanted;
   if (whole === undefined || awaitedOffers === undefined) return undefined;
   return forecast.asIfAccepted(awaitedOffers, () => {
-    const drafted = draft({ ...wanted, stopsNothing: true });
+    const drafted = search({ ...wanted, stopsNothing: true });
     const { drafts } = drafted;
     if (drafts.length > 0 && drafts.every((each) => isFreeNow(forecast, each))) return drafted;
     undraft(state, drafts);
@@ -165,8 +165,7 @@ function contestedQuota(
   const isTight =
     plans.some(({ awaitsQuota }) => awaitsQuota) ||
     [...pools].some((pool) => quotaVeto(quota, { ...group, pool })?.limitOf !== undefined);
-  const roles = isTight
-    ? quota?.roles.filter((role) => isWithin(group.role, role.path) && hasQuota(role))
-    : [];
+  if (!isTight) return undefined;
+  const roles = quota?.roles.filter((role) => isWithin(group.role, role.path) && hasQuota(role));
   return roles?.map(({ path }) => path).sort(comparePaths)[0];
 }

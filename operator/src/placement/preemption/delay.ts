@@ -25,7 +25,10 @@ export interface Delay {
   readonly awaitsQuota: boolean;
 }
 
-/** Returns what a task must wait for. Assumes: in the forecast, the task fits on the agent. */
+/**
+ * Returns what a task must wait for. `hasQuota` can overrule the finding that it must wait for quota.
+ * Assumes: in the forecast, the task fits on the agent.
+ */
 export function delayOn(
   forecast: Forecast,
   group: TaskGroup,
@@ -33,6 +36,7 @@ export function delayOn(
   hasQuota = () => false,
 ): Delay {
   const leaving = forecast.leavingFrom(agent.id);
+  // Put the leaving tasks back for a moment, to see whether the task fits beside them.
   for (const task of leaving) forecast.toggle(task);
   // Resources come first: they usually decide, and the other checks must read all earlier holds.
   const isShort = () => !fits(group.resources, forecast.hostFor(agent, group).resources);
@@ -53,7 +57,10 @@ export function occupy(forecast: Forecast, group: TaskGroup, agent: AllocatorAge
   return { ...delay, rescind };
 }
 
-/** The forecast charges no quota for the task's reserved room, so no offer may keep a part of it. */
+/**
+ * Returns the agent's offers that have room which the task needs. That includes the reserved room
+ * which the task would use: the forecast has charged no quota for it, so other room cannot replace it.
+ */
 function offersInTheWay(forecast: Forecast, group: TaskGroup, agent: AllocatorAgent): OfferId[] {
   const spared: RescindableOffer[] = [];
   const rescind: OfferId[] = [];

@@ -1,3 +1,9 @@
+/**
+ * Places the members of a gang in free room (`draftFreeRoom`), and ranks agents and domains for that.
+ * A *draft* is the provisional plan for one task. *Blame* counts against an agent on which the job's
+ * Pods have failed.
+ */
+
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { byOrder, poolOf } from '../../../../common/model/pools.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
@@ -9,11 +15,14 @@ import { compareDamage, sortAgents, sortByRank } from './damage.ts';
 import type { Forecast } from './forecast.ts';
 import type { Draft } from './spareVictims.ts';
 
+/** Agents on which a gang could run together, such as those of one pool or zone. */
 export type Domain = readonly AllocatorAgent[];
 
+/** Returns the position of the agent's pool in the order in which the group prefers pools. */
 export const stepOf = (group: TaskGroup, agent: AllocatorAgent | undefined): number =>
   stepRank(poolOf(agent), group);
 
+/** Returns the criteria by which a group prefers an agent. The first difference decides; less is better. */
 export const preferenceFor = (forecast: Forecast, group: TaskGroup, agent: AllocatorAgent) => [
   stepOf(group, agent),
   -(forecast.contextOf(group).rules?.nodePoints(agent.id) ?? 0),
@@ -95,34 +104,37 @@ function fillReserved(
   return drafts;
 }
 
+/** Fills the agents in their order. A group that spreads moves on once an agent has one of its tasks. */
 function fill(
   forecast: Forecast,
   group: TaskGroup,
   count: number,
   agents: readonly AllocatorAgent[],
 ): FreeRoomDrafts {
-  let open = agents;
+  let remaining = agents;
   const obstacles = new Map<AllocatorAgent, AgentObstacle>();
   const drafts = group.spread === true ? [] : fillReserved(forecast, group, count, agents);
-  // An agent that fails a spread rule may pass it once tasks are placed elsewhere, so the loop
-  // repeats while it makes progress.
-  for (let before = -1; drafts.length > before && drafts.length < count; ) {
-    before = drafts.length;
-    forecast.visits += 4 * open.length;
-    open = open.filter((agent) => {
-      while (drafts.length < count) {
-        const obstacle = obstacleOn(forecast, group, agent);
-        if (obstacle !== undefined) {
-          obstacles.set(agent, obstacle);
-          return typeof obstacle.reach === 'object';
-        }
-        drafts.push({ placed: forecast.place(group, agent), victims: [] });
-        // A packed service leaves an agent with room only to give its last task a second agent.
-        const mayLeave = drafts.length === count - 1 || !forecast.isPackedService(group);
-        if (mayLeave && forecast.crowdingOn(group, agent.id) > 0) break;
+  /** Places tasks on the agent, and returns whether a later round may place more there. */
+  const fillAgent = (agent: AllocatorAgent): boolean => {
+    while (drafts.length < count) {
+      const obstacle = obstacleOn(forecast, group, agent);
+      if (obstacle !== undefined) {
+        obstacles.set(agent, obstacle);
+        // A rule for a topology domain, such as a spread, may pass once tasks are placed elsewhere.
+        return typeof obstacle.reach === 'object';
       }
-      return true;
-    });
+      drafts.push({ placed: forecast.place(group, agent), victims: [] });
+      // A packed service leaves an agent with room only to give its last task a second agent.
+      const mayLeave = drafts.length === count - 1 || !forecast.isPackedService(group);
+      if (mayLeave && forecast.crowdingOn(group, agent.id) > 0) break;
+    }
+    return true;
+  };
+  while (drafts.length < count) {
+    const placedBefore = drafts.length;
+    forecast.visits += 4 * remaining.length;
+    remaining = remaining.filter(fillAgent);
+    if (drafts.length === placedBefore) break;
   }
   return { drafts, obstacles };
 }

@@ -1,3 +1,9 @@
+/**
+ * Finds room for a gang, whose members start together or not at all (`draftGang`). A *draft* is the
+ * provisional plan for one member, and `Wanted.whole` describes the gang. The members come in
+ * *batches* of equal tasks. A *domain* is a set of agents on which the gang could run together.
+ */
+
 import type { WaitCauseOf } from '../../../../common/model/causes/waitCause.ts';
 import { type MemberBatch, sizeOfBatches } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
@@ -35,7 +41,7 @@ export function domainsOf(
   const divide = (some: Domain, valueOf: (agent: AllocatorAgent) => string | undefined) => {
     const fixed = member && valueOf(member);
     return [...Map.groupBy(some, valueOf)]
-      .filter(([value]) => value !== undefined && value === (fixed ?? value))
+      .filter(([value]) => value !== undefined && (fixed === undefined || value === fixed))
       .sort(([left = ''], [right = '']) => comparePaths(left, right))
       .map(([, inDomain]) => inDomain);
   };
@@ -70,14 +76,16 @@ export function draftGang(
     : sortByRank(allowed, (agents) => [blameIn(forecast, group, agents), -reservedIn(agents)]);
   const { domains, tooSmall } = rankDomains(forecast, group, wanted, ordered);
   const search = new PartSearch(state, batches, wanted);
+  // Skip the round with victims if there can be none. With an unused reservation, the role may have
+  // more rights on single agents, so the round is never skipped then.
   const mayPreempt =
     booksFor(state, group)?.hasIdle(group.role) ||
     batches.some((batch) => hasVictims(state, batch.group, wanted).now);
   const tried: (Drafted & { readonly agents: Domain; readonly effort: number })[] = [];
-  const whole = () => tried.filter(({ drafts }) => drafts.length === wanted.tasks);
+  const successes = () => tried.filter(({ drafts }) => drafts.length === wanted.tasks);
   for (const preempts of mayPreempt ? [false, true] : [false])
     for (const agents of domains) {
-      if (whole().length === MAX_DOMAINS_COMPARED) break;
+      if (successes().length === MAX_DOMAINS_COMPARED) break;
       const effort = forecast.effort.left;
       const drafted = search.draft({ agents }, preempts);
       const isWhole = drafted.drafts.length === wanted.tasks;
@@ -86,6 +94,7 @@ export function draftGang(
         (!choosesPool || stepOf(group, other[0]) === stepOf(group, agents[0]));
       if (isWhole && !preempts) return search.moveCloser(drafted, domains.filter(isAsGood));
       if (isWhole && domains.length === 1) return drafted;
+      // Undo the attempt, so that the next domain is judged on the same forecast.
       undraft(state, drafted.drafts);
       tried.push({ ...drafted, agents, effort });
     }
@@ -94,13 +103,28 @@ export function draftGang(
     choosesPool ? stepOf(group, agents[0]) : 0,
     ...state.order.damageOf([...rules.keys()]),
   ];
-  const [best] = whole().sort((left, right) => compareDamage(damageOf(left), damageOf(right)));
+  const [best] = successes().sort((left, right) => compareDamage(damageOf(left), damageOf(right)));
   if (best !== undefined) {
     // With the same effort, the search finds the same victims again.
     forecast.effort.left = best.effort;
     return search.draft(best, true);
   }
-  const { noPlan: blocked, changesAtMs } = joinDrafted(tried);
+  return explainFailure(forecast, joinDrafted(tried), { wanted, batches, ordered, search });
+}
+
+interface Attempt {
+  readonly wanted: Wanted;
+  readonly batches: readonly MemberBatch[];
+  readonly ordered: readonly Domain[];
+  readonly search: PartSearch;
+}
+
+/** Returns the result for a gang that fits in no domain, with the causes for its status. */
+function explainFailure(
+  forecast: Forecast,
+  { noPlan: blocked, changesAtMs }: Drafted,
+  { wanted, batches, ordered, search }: Attempt,
+): Drafted {
   const veto = exceededLimit(forecast, batches, ordered);
   const limit = veto && { role: veto.limitOf ?? '', resource: veto.resource, pool: veto.pool };
   const waits = { ...gangWaits(wanted), limit };
@@ -130,7 +154,9 @@ function rankDomains(
   const domains = allowed.flatMap((agents) =>
     near.topologyKey === undefined ? [agents] : [agents, ...domainsOf(forecast, agents, near)],
   );
-  const enough = (whole?.batches?.[0]?.count ?? tasks) + (whole?.waiting ?? tasks) - tasks;
+  const inFirstBatch = whole?.batches?.[0]?.count ?? tasks;
+  const waitingBeyondMinimum = (whole?.waiting ?? tasks) - tasks;
+  const enough = inFirstBatch + waitingBeyondMinimum;
   const counting = { cluster: forecast.cluster, enough };
   const tooSmall = new Set(
     domains.filter((agents) => roomWhenEmpty(agents, group, counting) < enough),
@@ -148,19 +174,18 @@ function exceededLimit(
   const pools = domains.map(poolsAmong).flatMap((among) => (among.length === 1 ? among : []));
   const { quota } = forecast;
   const { group } = batches[0] as MemberBatch;
-  const requests = [
-    { ...group, resources: sizeOfBatches(batches) },
-    ...Array.from(new Set(pools.map(({ name }) => name)), (pool) => {
-      const there = batches.filter(
-        (batch) => batch.group === group || mustJoin(forecast, batch.group, pool),
-      );
-      return { ...group, resources: sizeOfBatches(there), pool };
-    }),
-    ...batches.slice(1).flatMap((batch) => {
-      const [only, other] = poolsAmong(forecast.agentsFor(batch.group));
-      return only && !other ? { ...group, resources: sizeOfBatches([batch]), pool: only.name } : [];
-    }),
-  ];
+  const inCluster = { ...group, resources: sizeOfBatches(batches) };
+  const inEachPool = Array.from(new Set(pools.map(({ name }) => name)), (pool) => {
+    const there = batches.filter(
+      (batch) => batch.group === group || mustJoin(forecast, batch.group, pool),
+    );
+    return { ...group, resources: sizeOfBatches(there), pool };
+  });
+  const ofBatchesWithOnePool = batches.slice(1).flatMap((batch) => {
+    const [only, other] = poolsAmong(forecast.agentsFor(batch.group));
+    return only && !other ? { ...group, resources: sizeOfBatches([batch]), pool: only.name } : [];
+  });
+  const requests = [inCluster, ...inEachPool, ...ofBatchesWithOnePool];
   return requests.map((request) => quotaVeto(quota, request)).find((found) => found?.limitOf);
 }
 

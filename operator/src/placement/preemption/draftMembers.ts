@@ -13,7 +13,7 @@ import {
   type Wanted,
 } from './draftRoom.ts';
 import { Rights } from './rights.ts';
-import { Walls } from './searchAgents.ts';
+import { SharedObstacles } from './searchAgents.ts';
 import type { PreemptionState } from './state.ts';
 
 /** A gang counts as small if (tasks that need room) × (agents) is at most this number. */
@@ -26,7 +26,7 @@ const UNBOUNDED = { maxVictims: Number.POSITIVE_INFINITY, maxVisits: Number.POSI
  * Finds victims for the members of a gang. Room for only some members is useless, so the search
  * ignores the usual limits on victims and on work (`maxVictims`, `maxVisits`).
  *
- * There are two methods:
+ * A *draft* is the provisional plan for one member. There are two methods:
  * 1. Compare the agents anew for each member (`draftRoom`).
  * 2. Rank the agents once, and fill one agent after another. This leaves less freed room unused.
  *
@@ -41,7 +41,7 @@ export function draftMembers(
 ): Drafted {
   const isSmall = wanted.tasks * agents.length <= MAX_EXACT;
   const exact = isSmall ? draftRoom(state, group, { ...wanted, ...UNBOUNDED }, agents) : undefined;
-  if (exact && [0, wanted.tasks].includes(exact.drafts.length)) return exact;
+  if (exact && (exact.drafts.length === 0 || exact.drafts.length === wanted.tasks)) return exact;
   if (exact) undraft(state, exact.drafts);
   // For a gang that spans pools, these rights only rank the agents. `draftRoom` judges each pool.
   const [only, other] = poolsAmong(agents);
@@ -59,7 +59,7 @@ export function draftMembers(
     const order = [first, ...ranked.filter((agent) => agent !== first)];
     const isLastResort = wanted.isLastResort ?? rights.hasLastResort(changesAtMs);
     drafted = {
-      ...emptyInTurn(state, candidates, { ...wanted, isLastResort }, order),
+      ...fillAgentsInOrder(state, candidates, { ...wanted, isLastResort }, order),
       changesAtMs,
     };
     if (drafted.drafts.length === wanted.tasks) break;
@@ -72,7 +72,7 @@ export function draftMembers(
  * victims as needed. The first round reclaims only borrowed tasks. If `isLastResort` is set, a
  * second round may also reclaim tasks that are within their role's entitlement.
  */
-function emptyInTurn(
+function fillAgentsInOrder(
   state: PreemptionState,
   candidates: Candidates,
   wanted: Wanted,
@@ -81,14 +81,14 @@ function emptyInTurn(
   const parts: Drafted[] = [];
   let tasks = wanted.tasks;
   for (const isLastResort of wanted.isLastResort ? [false, true] : [false]) {
-    let walls = new Walls(candidates);
+    let obstacles = new SharedObstacles(candidates);
     for (const agent of agents) {
       if (tasks === 0) break;
-      if (walls.before(agent)) continue;
+      if (obstacles.skipReasonFor(agent)) continue;
       const rest = { ...wanted, ...UNBOUNDED, tasks, isLastResort };
       const part = draftRoom(state, candidates.group, rest, [agent]);
-      if (part.drafts.length > 0) walls = new Walls(candidates);
-      else if (part.deadEnd) walls.note(part.deadEnd, agent);
+      if (part.drafts.length > 0) obstacles = new SharedObstacles(candidates);
+      else if (part.deadEnd) obstacles.note(part.deadEnd, agent);
       tasks -= part.drafts.length;
       parts.push(part);
     }

@@ -1,5 +1,7 @@
 /**
- * The minimum run time delays an eviction, but must not turn it on a task within its fair share.
+ * Reclaim for a guarantee evicts borrowed tasks first, and tasks within a fair share as a *last
+ * resort*. A borrowed task is safe for a minimum run time. That may delay the reclaim, but must not
+ * make it use the last resort instead.
  *
  * Example: a guarantee lacks 1 CPU. Role b borrows, but its tasks are 8 s too young. Role c has old
  * tasks within its fair share. If one of those went now, its replacement would reclaim from b, and
@@ -17,7 +19,7 @@ import { Rights } from './rights.ts';
 import type { PreemptionState } from './state.ts';
 
 /**
- * Returns the drafts of `search`, except those that take a last resort for a guarantee although
+ * Returns the provisional plans of `search`, except those that take a last resort for a guarantee although
  * borrowed tasks will make room in time. A gang waits only if they make room for all its members.
  * Guarantees: no task is left out once it has waited for `afterMs` plus `minRunMs`.
  */
@@ -32,7 +34,9 @@ export function draftOrWait(
   const { times, whole } = wanted;
   const untilMs = endOfWait(state, group, wanted, drafted);
   if (times === undefined || untilMs === undefined || untilMs <= times.nowMs) return drafted;
-  const rest = drafts.slice(whole ? 0 : drafts.findIndex(({ isLastResort }) => isLastResort));
+  // Take back the drafts from the first last resort on, and see for how many waiting would help.
+  const firstInDoubt = whole ? 0 : drafts.findIndex(({ isLastResort }) => isLastResort);
+  const rest = drafts.slice(firstInDoubt);
   undraft(state, rest);
   const onlyBorrowed = { ...wanted, tasks: rest.length, isLastResort: false };
   const later = search({
@@ -43,9 +47,10 @@ export function draftOrWait(
     maxVisits: Number.POSITIVE_INFINITY,
   }).drafts;
   undraft(state, later);
+  // Restore the drafts of the tasks that would get no room by waiting.
   redraft(state, rest.slice(0, rest.length - later.length));
   if (later.length === 0) return drafted;
-  // A gang always says why it waits, and only a failed search has that sentence.
+  // A gang always says why it waits, and only a failed search has those causes.
   const now = whole
     ? search(onlyBorrowed)
     : { ...drafted, drafts: drafts.slice(0, -later.length), noPlan: undefined };

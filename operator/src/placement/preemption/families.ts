@@ -49,6 +49,7 @@ const tasksAt = (byKey: ReadonlyMap<string, ReadonlySet<TaskView>>, keys: readon
   ...new Set(keys.flatMap((key) => [...(byKey.get(key) ?? [])])),
 ];
 
+/** A parent and its children share a key: the name of the owning Pod, or the uid of their PodSet. */
 const keysAsParent = ({ pod: { guest, metadata }, jobUid }: TaskView): readonly string[] => [
   ...(guest?.ownsPods ? [`Pod/${metadata.namespace}/${metadata.name}`] : []),
   ...(guest?.gang?.childResources && jobUid ? [jobUid] : []),

@@ -52,18 +52,22 @@ export function draftOverLowerPriorities(
 
 const isGuaranteedAt = (level: Level): boolean => coverAt(level) === 'guaranteed';
 
+/** Preempts just enough lower priorities for the task to fit into a guarantee, and then reclaims. */
 function draftInPool(
   state: PreemptionState,
   group: TaskGroup,
   wanted: Wanted,
   agents: readonly AllocatorAgent[],
 ): Drafted {
+  // Count the levels of the role tree at which the task fits into a guarantee. Remove all lower
+  // priorities, and then put back those that the task does not need to reach the same count.
   const countLevels = () =>
     new Rights(state, group, wanted).taker?.levels.filter(isGuaranteedAt).length;
-  const before = countLevels();
+  const levelsBefore = countLevels();
   const removed = removeLowerPriorities(state, group, wanted);
-  const levels = countLevels();
-  const lower = keepNeeded(state, removed, () => levels === before || countLevels() === levels);
+  const levelsAfter = countLevels();
+  const gainsNothing = levelsAfter === levelsBefore;
+  const lower = keepNeeded(state, removed, () => gainsNothing || countLevels() === levelsAfter);
   if (lower.length === 0) return NOTHING_DRAFTED;
   const found = draftOrWait(state, group, wanted, (terms) =>
     draftRoom(state, group, terms, agents),
@@ -74,7 +78,7 @@ function draftInPool(
     for (const task of lower) expectEnd(state, task, -1);
     return { ...found, drafts: [] };
   }
-  // The search may have preempted further tasks of the role, which can stand for some of `lower`.
+  // The search may have preempted further tasks of the role, so some of `lower` may stay after all.
   const { agent } = draft.placed;
   const reclaimed = draft.victims.filter((task) => isReclaim(found.rules.get(task)));
   state.forecast.unplace(draft.placed);

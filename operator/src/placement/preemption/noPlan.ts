@@ -40,14 +40,15 @@ export interface FailedSearch {
 }
 
 /**
- * Explains why `searchAgents` has failed. If the search met an exempt task, a disruption budget or a refused
- * eviction, this function repeats the search without those restrictions. If the second search finds
- * room, the restrictions are the cause.
+ * Explains why `searchAgents` has failed. The search may have met a disruption budget, a refused
+ * eviction or a protected (*exempt*) task. This function then repeats the search without those
+ * restrictions. If the second search finds room, the restrictions are the cause.
  */
 export function explainFailures(searches: readonly FailedSearch[]): NoPlan {
   const all: Failures = new Map();
   for (const { candidates, failures } of searches) {
     const found = candidates.hasMetLimit ? searchAgents(candidates.withoutBudgets()) : failures;
+    // A search that fails returns a Map of its obstacles.
     if (!(found instanceof Map))
       return {
         kind: 'blocked',
@@ -68,7 +69,7 @@ function guaranteeInTheWay(failures: Failures): readonly WaitCause[] {
 /** `victims` would make room if no budget or exemption protected them. */
 function whyBlocked(candidates: Candidates, victims: readonly TaskView[]): readonly WaitCause[] {
   const rules = namesOf(
-    new Set(victims.flatMap((task) => candidates.rights.ruleWithConsent(task) ?? [])),
+    new Set(victims.flatMap((task) => candidates.rights.ruleWithoutExemptions(task) ?? [])),
   );
   const blockers = blockersOf(candidates, victims);
   if (blockers.length > 0)

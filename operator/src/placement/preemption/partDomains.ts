@@ -1,3 +1,10 @@
+/**
+ * A gang can have several *parts*, such as workers and a launcher, each with its own size and rules.
+ * This file says in which pools the parts may run. If the gang `choosesPool`, every part that can run
+ * in the chosen pool must do so, unless the part is *auxiliary*. A *domain* is a set of agents on
+ * which a gang could run together, and a *batch* is a number of equal members.
+ */
+
 import { isAuxiliary, type MemberBatch } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
@@ -16,7 +23,10 @@ const followsGang = ({ gang }: TaskGroup): boolean =>
 export const mustJoin = (forecast: Forecast, group: TaskGroup, pool: string): boolean =>
   followsGang(group) && canUse(forecast, group, pool);
 
-/** Keeps the domains whose pool all parts can use, unless none of these holds the first batch. */
+/**
+ * Keeps the domains whose pool all parts can use, and that are large enough for the first batch. If
+ * there is no such domain, keeps all.
+ */
 export function inSharedPools(
   forecast: Forecast,
   [first, ...others]: readonly MemberBatch[],
@@ -58,7 +68,8 @@ export function domainsBeside(
   const pool = poolOf(peer?.agent ?? anchor).name;
   const byPool = Map.groupBy(agents, (agent) => poolOf(agent).name);
   const own = byPool.get(pool) ?? [];
-  if ((peer ? canUse : mustJoin)(forecast, group, pool)) return [own];
+  const mustStay = peer ? canUse(forecast, group, pool) : mustJoin(forecast, group, pool);
+  if (mustStay) return [own];
   byPool.delete(pool);
   return [own, ...inPoolOrder(forecast, group, [...byPool.values()])];
 }

@@ -16,9 +16,13 @@ import { expectEnd, type PreemptionState } from './state.ts';
 /** The number of orders in which the batches are tried at one site. */
 const MAX_ORDERS = 3;
 
-/** Places the members of a gang at one site, each with its own size and rules. */
+/**
+ * Places all members of a gang at one *site*, a set of agents that `draftGang` proposes. A gang can
+ * have several *parts*, such as workers and a launcher, each with its own size and rules. So the
+ * members come in *batches* of equal tasks. A *draft* is the provisional plan for one member.
+ */
 export class PartSearch {
-  /** The batch that found no free room when the most members had found some. */
+  /** The attempt in free room that got furthest: how many members fitted, and what stopped the next. */
   nearest: (Pick<FreeRoomDrafts, 'obstacles'> & { group: TaskGroup; fitted: number }) | undefined;
   readonly #state: PreemptionState;
   readonly #batches: readonly MemberBatch[];
@@ -91,7 +95,8 @@ export class PartSearch {
     site: Site,
     preempts: boolean,
   ): Drafted & { readonly failed?: MemberBatch } {
-    const [results, placed]: [Drafted[], Placed[]] = [[], []];
+    const results: Drafted[] = [];
+    const placed: Placed[] = [];
     for (const batch of order) {
       const domains = this.#domainsFor(batch, site, placed);
       const drafted = this.#draftBatch(batch, domains, { preempts, fitted: placed.length });
@@ -102,6 +107,7 @@ export class PartSearch {
     return joinDrafted(results);
   }
 
+  /** Returns the sets of agents to try for a batch. Later batches stay near the first, if they can. */
   #domainsFor(
     batch: MemberBatch,
     { agents, isNear }: Site,
@@ -122,7 +128,9 @@ export class PartSearch {
     { preempts, fitted }: { readonly preempts: boolean; readonly fitted: number },
   ): Drafted {
     const failures: Drafted[] = [];
-    for (const evicts of preempts && domains.length > 1 ? [false, true] : [preempts])
+    // With one domain, a round without victims is needless: each round begins with the free room.
+    const rounds = preempts && domains.length > 1 ? [false, true] : [preempts];
+    for (const evicts of rounds)
       for (const agents of domains) {
         const { drafts, obstacles } = draftFreeRoom(this.#state.forecast, group, count, agents);
         const tasks = count - drafts.length;
@@ -147,8 +155,9 @@ export function isFreeNow(forecast: Forecast, { placed: { agent, group } }: Draf
 }
 
 /**
- * Each batch has reclaimed by its own right. But a gang is owed room only as a whole, so every
- * part except the auxiliary ones must have the right to all victims, beside the other parts.
+ * Checks the victims that the batches have reclaimed separately. A gang is owed room only as a whole.
+ * So each part, except an auxiliary one, must have the right to reclaim all these victims while the
+ * other parts count in the role's share. The check leaves the forecast as it was.
  * Source: design/evictions.md.
  */
 function mayReclaimAsWhole(

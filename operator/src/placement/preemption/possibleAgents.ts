@@ -16,6 +16,7 @@ interface Entry {
   readonly possible: readonly AllocatorAgent[];
 }
 
+/** Returns the agents with idle room in a suspended reservation. What fits there depends on the role. */
 const withholding = memoize((agents: readonly AllocatorAgent[]) =>
   agents.filter(({ withheld }) => withheld),
 );
@@ -54,7 +55,8 @@ export class PossibleAgents {
 
   /** Returns the possible agents among `all`. The field `visits` is the number of cache misses. */
   of(all: readonly AllocatorAgent[], context: FitContext) {
-    const key = fitKeyOf(context.group) + (withholding(all).length > 0 ? context.group.role : '');
+    const dependsOnRole = withholding(all).length > 0;
+    const key = fitKeyOf(context.group) + (dependsOnRole ? context.group.role : '');
     let entry = this.#entries.get(key);
     let visits = 0;
     if (entry?.all !== all) {
@@ -69,6 +71,7 @@ export class PossibleAgents {
       entry = { all, fits, possible: all.filter((_agent, at) => fits[at] === 1) };
     }
     this.#entries.set(key, entry);
+    // The agents that have refused a Pod differ by job, so the cache leaves them out of account.
     const { refusals } = context;
     const agents = refusals?.size
       ? entry.possible.filter((agent) => !refusals.has(agent.id) || fitsWhenEmpty(agent, context))

@@ -1,6 +1,10 @@
 /**
  * Which eviction rules spare an essential task. The rules in `sharing/rank.ts` allow an eviction, and
- * this file can only forbid one. docs/concepts/preemption.md shows the table to users.
+ * this file can only forbid one. `Rights` collects the facts (`VictimProtection`), and asks `spares`.
+ *
+ * The *taker* is the waiting group. A task's *grade* is spare, essential or exempt, and no fair share
+ * evicts an exempt task. The *books* say what each role uses and is entitled to.
+ * docs/concepts/preemption.md shows the rules to users.
  */
 
 import { GRADE, type Grade } from '../../../../common/model/grade.ts';
@@ -25,20 +29,22 @@ export interface VictimProtection extends Pick<TaskGroup, 'role' | 'tier' | 'isT
   readonly isForBudget: () => boolean;
   /** Whether no fair share may take the task. */
   readonly isExempt: () => boolean;
-  /** See `ShareBook.exceedsDespiteTiers`. */
+  /** Whether the task is beyond its role's fair share, divided as if production did not come first. */
   readonly exceedsShare: () => boolean;
 }
 
 /**
- * Any tenant can write the tier `production`, so the tier alone takes no essential guest that the
- * fair share of another role covers. Beyond the share it does, or an annotation that forbids
- * disruption would keep borrowed room from production for ever.
+ * Whether a guest is safe from a production task of another role. Any tenant can label its Pods as
+ * production, so the tier alone must not evict an essential guest within its role's fair share.
+ * A guest beyond that share is not safe. Otherwise an annotation that forbids disruption would keep
+ * borrowed room from production for ever.
  */
 export function keepsFromTier(taker: TaskGroup, protection: VictimProtection): boolean {
   if (!preemptsByTier(taker) || protection.role === taker.role) return false;
   if (!protection.isGuest || protection.tier !== 'preemptible') return false;
-  const least = protection.isTierNamed ? GRADE.exempt : GRADE.essential;
-  return protection.grade() >= least && !protection.exceedsShare();
+  // An owner who has named the tier `preemptible` has agreed to lose merely essential Pods.
+  const lowestSafeGrade = protection.isTierNamed ? GRADE.exempt : GRADE.essential;
+  return protection.grade() >= lowestSafeGrade && !protection.exceedsShare();
 }
 
 /** Whether the task stays, although the rule would let the taker evict it. */
@@ -49,7 +55,8 @@ export function spares(
 ): boolean {
   if (isReclaim(rule)) return isForShare(rule) && protection.isExempt();
   if (keepsFromTier(taker, protection)) return true;
-  // Nobody chose this rank, so it counts for no more than a share. Mezzo's own jobs yield to any.
+  // A taker whose rank nobody chose, such as a protected database, spares exempt tasks as a fair
+  // share does. The task of a Mezzo job is spared only if a user's budget needs it.
   return (
     taker.isRankedByDefault === true &&
     (protection.isGuest || protection.isForBudget()) &&
@@ -63,7 +70,8 @@ export function askBook(
   task: TaskView,
   question: 'exceedsDespiteTiers' | 'isCrowdedOut',
 ): boolean | undefined {
-  const [{ books }, running] = [forecast, forecast.index.classOf(task)];
+  const { books } = forecast;
+  const running = forecast.index.classOf(task);
   const { grade } = forecast.essentials.judge(task);
   return books?.in(running.pool)[question](inGrade(running, grade));
 }
@@ -89,8 +97,9 @@ export function protectionOfTask(
 
 /** What a caller supposes about the task of a hold. */
 export interface Supposed {
+  /** True if the task would get a burst: a period in which it is safe from fair shares. */
   readonly hasBurst?: true | undefined;
-  /** True if a running essential task of the hold's role would be evicted otherwise. */
+  /** True if, while the hold stays, the taker would evict an essential task of the hold's role. */
   readonly savesEssential?: boolean | undefined;
 }
 
@@ -109,10 +118,14 @@ export const protectionOfHold = (
   isExempt,
   exceedsShare() {
     const { books } = forecast;
-    // The books already lack that victim, so the role would look as if it were within its share.
+    // With `savesEssential`, the books no longer count that essential victim. The role would
+    // wrongly look as if it were within its share.
     if (books === undefined || savesEssential) return true;
-    const [book, own] = [books.in(poolOf(agent).name), { ...books.classOfWaiting(group), grade }];
-    return book.supposing(own, Number(!isWhole), () => book.exceedsDespiteTiers(own));
+    const book = books.in(poolOf(agent).name);
+    const own = { ...books.classOfWaiting(group), grade };
+    // The task of a partial hold is not in the books yet.
+    const uncounted = isWhole ? 0 : 1;
+    return book.supposing(own, uncounted, () => book.exceedsDespiteTiers(own));
   },
 });
 

@@ -1,3 +1,14 @@
+/**
+ * Counts how many running tasks of each class are essential, so that shares can cover those first.
+ *
+ * A *quorum* is the Pods of one service or disruption budget. Any of them may go, as long as the
+ * `wanted` number stays. A *class* is a set of equal tasks. A task's *grade* is spare, essential, or
+ * exempt from fair shares. Its `Stake` has the grade that it has by itself, and its quorums.
+ *
+ * Example: a service wants 2 Pods, of which 1 is exempt, and runs 5 in one class. That class then
+ * counts 1 exempt, 1 essential and 3 spare tasks, without saying which Pods these are.
+ */
+
 import {
   GRADE,
   type Grade,
@@ -17,7 +28,15 @@ import type { TaskView } from '../../tasks/taskView.ts';
 export interface GradedClass extends TaskClass {
   readonly id: string;
   graded?: GradeCounts | undefined;
+  /** How many of the class's quorums span several pools and can spare a member. */
   surpluses?: number | undefined;
+}
+
+/** A number of tasks of one class that have a grade because a quorum needs them. */
+interface Allotment {
+  readonly running: GradedClass;
+  readonly grade: Grade;
+  readonly count: number;
 }
 
 /** A set of tasks, with the counts that a quorum needs. */
@@ -42,7 +61,7 @@ class QuorumMembers extends Members {
   /** For a budget, the number of members in each service. */
   readonly services = new Map<string, number>();
   /** What the quorum has added to the counts of those classes. */
-  allotted: readonly (readonly [GradedClass, Grade, count: number])[] = [];
+  allotted: readonly Allotment[] = [];
   /** The classes to whose `surpluses` it has added. */
   sparing: readonly GradedClass[] = [];
 }
@@ -54,7 +73,7 @@ const NO_QUORUM = { wanted: 0, exempt: 0 };
 export const quorumsOf = ({ budget, service }: Stake): readonly Quorum[] =>
   [budget, service].filter((quorum) => quorum !== undefined);
 
-/** Returns the quorums that grade a task in its class, the one with the higher grade first. */
+/** Returns the quorums that decide a task's grade: none if the task is essential by itself. */
 export const gradingQuorumsOf = (stake: Stake): readonly Quorum[] =>
   isEssential(stake.grade) ? [] : quorumsOf(stake);
 
@@ -131,8 +150,9 @@ export class Quorums {
       const members = this.#members.get(key) as QuorumMembers;
       const stake = this.stakeIn(key);
       const quorum = quorumsOf(stake).find((each) => each.key === key) ?? NO_QUORUM;
-      this.rollingOut[stake.isRollingOut && quorum === stake.service ? 'add' : 'delete'](key);
-      book(members, -1);
+      if (stake.isRollingOut && quorum === stake.service) this.rollingOut.add(key);
+      else this.rollingOut.delete(key);
+      addToClasses(members, -1);
       let taken = 0;
       members.allotted = [...members.byClass]
         .sort(([one], [other]) => byPrecedence(one, other) || comparePaths(one.id, other.id))
@@ -141,41 +161,44 @@ export class Quorums {
           const exempt = Math.min(count, Math.max(0, quorum.exempt - taken));
           taken += count;
           return [
-            [running, GRADE.exempt, exempt],
-            [running, GRADE.essential, count - exempt],
-          ] as const;
+            { running, grade: GRADE.exempt, count: exempt },
+            { running, grade: GRADE.essential, count: count - exempt },
+          ];
         });
-      const classes = members.tasks.size > quorum.wanted ? [...members.byClass.keys()] : [];
-      members.sparing = classes.some(({ pool }) => pool !== classes[0]?.pool) ? classes : [];
-      book(members, 1);
+      const canSpareOne = members.tasks.size > quorum.wanted;
+      const classes = canSpareOne ? [...members.byClass.keys()] : [];
+      const spansPools = classes.some(({ pool }) => pool !== classes[0]?.pool);
+      members.sparing = spansPools ? classes : [];
+      addToClasses(members, 1);
       if (members.tasks.size === 0) this.#members.delete(key);
     }
     for (const key of this.#changed) this.#subtractServices(this.#members.get(key));
     this.#changed.clear();
   }
 
-  /** A task that both a budget and its service need counts once. */
+  /** A budget and a service may both need the same task. Takes back the second count of such tasks. */
   #subtractServices(budget: QuorumMembers | undefined): void {
     if (!budget?.services.size) return;
     const left = new Map<GradedClass, number>();
-    for (const [running, , count] of budget.allotted) addCount(left, running, count);
+    for (const { running, count } of budget.allotted) addCount(left, running, count);
     const allotted = [...budget.services.keys()]
       .flatMap((key) => this.#members.get(key)?.allotted ?? [])
-      .map(([running, grade, count]) => {
+      .map(({ running, grade, count }) => {
         const twice = Math.min(count, left.get(running) ?? 0);
         addCount(left, running, -twice);
-        return [running, grade, -twice] as const;
+        return { running, grade, count: -twice };
       });
-    book({ allotted, sparing: [] }, 1);
+    addToClasses({ allotted, sparing: [] }, 1);
     budget.allotted = [...budget.allotted, ...allotted];
   }
 }
 
-function book(
+/** Adds what a quorum has allotted to the counts of its classes (1), or takes it back (-1). */
+function addToClasses(
   { allotted, sparing }: Pick<QuorumMembers, 'allotted' | 'sparing'>,
   by: 1 | -1,
 ): void {
   for (const running of sparing) running.surpluses = (running.surpluses ?? 0) + by;
-  for (const [running, grade, count] of allotted)
+  for (const { running, grade, count } of allotted)
     running.graded = withGraded(running.graded, grade, by * count);
 }

@@ -28,16 +28,20 @@ import type { TaskKind } from './taskIndex.ts';
  */
 const ROLES_PER_LOSS = 20;
 
-/** The weighted shares of the roles once the victims have ended, in one pool or in the cluster. */
+/**
+ * The weighted shares of the roles once the victims have ended, in one pool or in the cluster. A
+ * search prefers victims from the role with the highest share, so each victim can change the order.
+ */
 export class RoleShares {
   readonly #forecast: Forecast;
   readonly #roles: readonly RoleSpec[];
   readonly #cluster: RoleShares | undefined;
   readonly #pool: string | undefined;
+  /** For each role, the share of each of its ancestors from the top down, and last its own. */
   readonly #shares = new Map<string, readonly number[]>();
   readonly #held = new Map<string, Resources>();
   /** The calls of `noteLoss` that are not yet applied to the sums in `#held`. */
-  #unsummed: (readonly [TaskView, 1 | -1])[] = [];
+  #unsummed: { readonly task: TaskView; readonly by: 1 | -1 }[] = [];
   #unsortedLosses = 0;
   #places: ReadonlyMap<string, number> | undefined;
 
@@ -52,11 +56,13 @@ export class RoleShares {
     this.#cluster = part?.cluster;
   }
 
+  /** Records that a task will end (1), or will stay after all (-1). */
   noteLoss(task: TaskView, by: 1 | -1): void {
-    this.#unsummed.push([task, by]);
+    this.#unsummed.push({ task, by });
     this.#unsortedLosses += 1;
     if (this.#unsortedLosses * ROLES_PER_LOSS >= (this.#places?.size ?? 0)) {
-      [this.#places, this.#unsortedLosses] = [undefined, 0];
+      this.#places = undefined;
+      this.#unsortedLosses = 0;
       this.#shares.clear();
     }
   }
@@ -93,9 +99,11 @@ export class RoleShares {
     const weightMilli = effectiveWeightMilli(this.#roles, path);
     const total = totalsByPool(this.#forecast.agents).get(this.#pool);
     const { share } = dominantShare(this.#heldNow().get(path) ?? {}, total ?? {});
+    // Subtracting 1 ranks a role within its guarantee below the roles that are not.
     return share / weightMilli - (this.#isGuaranteed(path) ? 1 : 0);
   }
 
+  /** Whether a role is within its guarantee of a resource that it uses, in this pool or the cluster. */
   #isGuaranteed(path: string): boolean {
     const { guarantees = {} } = specsByPath(this.#roles).get(path) ?? {};
     const held = this.#heldNow().get(path) ?? {};
@@ -124,8 +132,8 @@ export class RoleShares {
     if (this.#held.size === 0)
       for (const kind of this.#forecast.index.kinds())
         this.#charge(kind.rank.role, amountsIn(kind, this.#pool), add);
-    for (const [{ role, resources }, by] of this.#unsummed)
-      this.#charge(role, resources, by === 1 ? subtract : add);
+    for (const { task, by } of this.#unsummed)
+      this.#charge(task.role, task.resources, by === 1 ? subtract : add);
     this.#unsummed = [];
     return this.#held;
   }

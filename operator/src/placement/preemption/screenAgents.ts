@@ -55,23 +55,25 @@ export function screenAgents(
   const amountsIn = (kinds: readonly TaskKind[]) =>
     kinds.length === 0 ? () => NO_RESOURCES : index.amountsIn(kinds);
   const inTier = amountsIn(rights.kindsInTier());
-  const ofBorrowers = amountsIn(rights.reclaimedBorrowers());
+  const revocable = amountsIn(rights.reclaimedBorrowers());
   const limited = limitOf === undefined ? [] : rights.kinds(limitOf);
   const underLimit = index.agentsWith(limited, agents.length);
   const lacking = new Map<string, number>();
   const first: AllocatorAgent[] = [];
   const short: AllocatorAgent[] = [];
+  // These agents need victims of the group's own tier, whose number is not estimated.
   const last: AllocatorAgent[] = [];
   const byCount = new Map<number, AllocatorAgent[]>();
   for (const agent of agents) {
     const stock = index.stockOn(agent.id);
+    // The estimated number of victims, and a resource of which too little can be freed.
     let count = 0;
     let scarce: string | undefined;
     for (const name in group.resources) {
       const missing =
         amountOf(group.resources, name) + amountOf(stock.used, name) - amountOf(agent.total, name);
       if (missing <= 0) continue;
-      const beyondLower = missing - amountOf(takesLower ? stock.lower : ofBorrowers(stock), name);
+      const beyondLower = missing - amountOf(takesLower ? stock.lower : revocable(stock), name);
       if (beyondLower <= 0)
         count = Math.max(count, Math.ceil(missing / amountOf(stock.largest, name)));
       else if (beyondLower <= amountOf(inTier(stock), name)) count = Number.POSITIVE_INFINITY;
@@ -86,7 +88,9 @@ export function screenAgents(
     else if (count === 0) first.push(agent);
     else {
       if (limited.length > 0 && !underLimit(agent.id)) count += 1;
-      if (byCount.get(count)?.push(agent) === undefined) byCount.set(count, [agent]);
+      const alike = byCount.get(count);
+      if (alike) alike.push(agent);
+      else byCount.set(count, [agent]);
     }
   }
   return { first, lacking, short, rest: () => inOrder(state, byCount, last) };
@@ -107,12 +111,13 @@ function* inOrder(
       place = Math.min(place, order.placeOf(role, id));
     return place;
   };
-  const withMinimums: (readonly AllocatorAgent[])[] = [];
+  // An agent lists no roles if all its possible victims are likely to be essential. Such agents go last.
+  const onlyEssential: (readonly AllocatorAgent[])[] = [];
   for (const [, alike] of ascending(byCount))
     for (const [place, agents] of ascending(Map.groupBy(alike, placeOn)))
       if (Number.isFinite(place)) yield* agents;
-      else withMinimums.push(agents);
-  yield* withMinimums.flat();
+      else onlyEssential.push(agents);
+  yield* onlyEssential.flat();
   yield* last;
 }
 

@@ -25,7 +25,7 @@ import type { AgentObstacle } from './agentObstacle.ts';
 import { Candidates } from './candidates.ts';
 import { explainFailures, type FailedSearch, type NoPlan } from './noPlan.ts';
 import { Rights } from './rights.ts';
-import { searchAgents, Walls } from './searchAgents.ts';
+import { SharedObstacles, searchAgents } from './searchAgents.ts';
 
 const numbered = (count: number, labels = {}) =>
   Array.from({ length: count }, (_, at) => cpuAgent(`n${10 + at}`, 2, labels));
@@ -53,10 +53,10 @@ test.each<{ when: string; reach: AgentObstacle['reach']; failures?: number; fail
   { when: 'the next is in another zone', reach: IN_ZONE, next: Y, skips: false },
   { when: 'each had its own obstacle', reach: 'agent', next: X2, skips: false },
 ])('the search skips an agent if $when: $skips', ({ reach, failures = 8, failed = X, next, skips }) => {
-  const walls = new Walls(candidatesIn({ agents: [X, X2, Y], tasks: [] }));
+  const shared = new SharedObstacles(candidatesIn({ agents: [X, X2, Y], tasks: [] }));
   const obstacle = { id: 'wall', reach } as AgentObstacle;
-  for (let count = 0; count < failures; count++) walls.note(obstacle, failed);
-  expect(walls.before(next)).toBe(skips ? obstacle : undefined);
+  for (let count = 0; count < failures; count++) shared.note(obstacle, failed);
+  expect(shared.skipReasonFor(next)).toBe(skips ? obstacle : undefined);
 });
 
 test('agents behind a wall cost no search, but count in the report', () => {

@@ -41,16 +41,17 @@ export function searchAgents(candidates: Candidates): Found | Failures {
     const key = `${failure.maxVictims ? 'TooManyVictims/' : ''}${vetoText(failure.veto)}`;
     entryOf(failures, key, () => ({ failure, agents: 0 })).agents += agents;
   };
-  const walls = new Walls(candidates);
+  const shared = new SharedObstacles(candidates);
   let best: Found | undefined;
   let compared = 0;
-  const isBehindWall = (agent: AllocatorAgent): boolean => {
-    const wall = walls.before(agent);
-    if (wall !== undefined) fail(wall);
-    return wall !== undefined;
+  const failIfRuledOut = (agent: AllocatorAgent): boolean => {
+    const obstacle = shared.skipReasonFor(agent);
+    if (obstacle !== undefined) fail(obstacle);
+    return obstacle !== undefined;
   };
-  for (const agent of candidates.promisingAgents(fail, isBehindWall)) {
-    if (best !== undefined && ++compared > MAX_AGENTS_COMPARED) break;
+  for (const agent of candidates.promisingAgents(fail, failIfRuledOut)) {
+    if (best !== undefined) compared += 1;
+    if (compared > MAX_AGENTS_COMPARED) break;
     const result = searchVictims({
       forecast,
       obstacle: () => candidates.obstacleOn(agent),
@@ -64,7 +65,7 @@ export function searchAgents(candidates: Candidates): Found | Failures {
     if (best !== undefined || result.deadEnd === undefined) continue;
     candidates.deadEnd = result.deadEnd;
     fail(result.deadEnd);
-    walls.note(result.deadEnd, agent);
+    shared.note(result.deadEnd, agent);
   }
   return best ?? failures;
 }
@@ -74,7 +75,7 @@ export function searchAgents(candidates: Candidates): Found | Failures {
  * many agents: for example a role's limit, or a conflicting Pod in a zone. The counts let the
  * search skip agents on which it would fail in the same way.
  */
-export class Walls {
+export class SharedObstacles {
   readonly #candidates: Candidates;
   readonly #obstacles = new Map<string, AgentObstacle>();
   readonly #failures = new Map<string, number>();
@@ -93,9 +94,10 @@ export class Walls {
    * Returns the obstacle that justifies skipping `agent`, if any. The obstacle must already have
    * ruled out `MAX_SAME_FAILURES` similar agents. `#keyOf` defines which agents are similar.
    */
-  before(agent: AllocatorAgent): AgentObstacle | undefined {
-    const failuresAt = (wall: AgentObstacle) => this.#failures.get(this.#keyOf(wall, agent)) ?? 0;
-    return this.#obstacles.values().find((wall) => failuresAt(wall) >= MAX_SAME_FAILURES);
+  skipReasonFor(agent: AllocatorAgent): AgentObstacle | undefined {
+    const failuresAt = (obstacle: AgentObstacle) =>
+      this.#failures.get(this.#keyOf(obstacle, agent)) ?? 0;
+    return this.#obstacles.values().find((obstacle) => failuresAt(obstacle) >= MAX_SAME_FAILURES);
   }
 
   /**

@@ -49,7 +49,8 @@ export interface SearchResult {
  * 4. If there is no obstacle, the removed tasks suffice. Put back those that are not needed, and
  *    keep the set if it is the best so far.
  *
- * One agent may use half of the `Effort` that is left. If that finds no set, `chooseGreedily` does.
+ * `Effort` limits the work of one decision, and one agent may use half of what is left. If that runs
+ * out before any set is found, `chooseGreedily` builds one.
  *
  * Example: a task needs 2 CPUs and port 80 on a full agent. X has 2 CPUs, and Y has 2 CPUs and the
  * port. The first obstacle is the CPUs, so the search may remove X. The next obstacle is the port,
@@ -63,7 +64,9 @@ export function searchVictims(search: VictimSearch): SearchResult {
   const { forecast } = search;
   const { effort } = forecast;
   const allowance = Math.floor(effort.left / 2);
-  let [spent, isCut] = [0, false];
+  let spent = 0;
+  let isOutOfEffort = false;
+  // The tasks whose sets have all been tried, given the victims that are chosen now.
   const excluded = new Set<TaskView>();
   let best: SearchResult['best'];
   let deadEnd: AgentObstacle | undefined;
@@ -73,14 +76,16 @@ export function searchVictims(search: VictimSearch): SearchResult {
     return bound === undefined || compareDamage(damage, bound) < 0;
   };
 
+  /** Step 4. */
   function accept(chosen: readonly TaskView[]): void {
     spent += STEP_VISITS * chosen.length;
-    const victims = reprieve(search, chosen);
+    const victims = withoutNeedless(search, chosen);
     const damage = search.damageOf(victims);
     if (isBetter(damage)) best = { victims, damage };
     stepsLeft = Math.min(stepsLeft, MAX_STEPS.improving);
   }
 
+  /** Steps 1 to 3. `roles` is the entry `ROLES` in the damage of `chosen`. */
   function descend(chosen: readonly TaskView[], roles = 0): void {
     stepsLeft -= 1;
     const obstacle = search.obstacle();
@@ -99,8 +104,8 @@ export function searchVictims(search: VictimSearch): SearchResult {
         stepsLeft = Math.min(stepsLeft, mayBeCausedByVictims(obstacle) ? MAX_STEPS.improving : 0);
       return;
     }
-    isCut ||= spent > allowance;
-    if (isCut) return;
+    isOutOfEffort ||= spent > allowance;
+    if (isOutOfEffort) return;
     const ordered = mostPromisingFirst(allowed, obstacle.lacks, (task) =>
       search.damageOf([...chosen, task]),
     );
@@ -108,22 +113,23 @@ export function searchVictims(search: VictimSearch): SearchResult {
     for (const { task, damage } of ordered) {
       if (stepsLeft <= 0) break;
       if (excluded.has(task) || !isBetter(damage) || !isBetter(leastOf(task, damage))) continue;
-      isCut ||= spent > allowance;
-      if (isCut) break;
+      isOutOfEffort ||= spent > allowance;
+      if (isOutOfEffort) break;
       forecast.toggle(task);
       descend([...chosen, task], damage[ROLES]);
       forecast.undo();
       // All sets that contain `task` have been tried. Exclude it and the tasks that are
       // interchangeable with it, because they would give no better result.
-      for (const other of allowed) if (kindOf(other) === kindOf(task)) excluded.add(other);
+      for (const other of allowed)
+        if (interchangeKeyOf(other) === interchangeKeyOf(task)) excluded.add(other);
     }
     for (const task of allowed) excluded.delete(task);
   }
 
   descend([]);
   effort.left = Math.max(0, effort.left - spent);
-  if (isCut) forecast.visits += spent;
-  if (isCut && best === undefined) {
+  if (isOutOfEffort) forecast.visits += spent;
+  if (isOutOfEffort && best === undefined) {
     const { chosen, obstacle } = chooseGreedily(search);
     if (obstacle === undefined) accept(chosen);
     deadEnd ??= obstacle;
@@ -159,8 +165,9 @@ function chooseGreedily(search: VictimSearch) {
 }
 
 /**
- * A task can do more damage beside the chosen ones than alone, for example as the last of its
- * service. This function updates `damages` for that, but only for the tasks that could be next.
+ * Returns the most promising further victim. `damages` has the damage of each task alone. A task can
+ * do more beside the chosen ones, for example as the last of its service. This function updates
+ * `damages` for that, but only for the tasks that could be next.
  */
 function nextVictim(
   search: VictimSearch,
@@ -174,8 +181,8 @@ function nextVictim(
   for (const option of options.sort(byPromise)) {
     if (best !== undefined && byPromise(best, option) <= 0) break;
     const { task } = option;
-    const isOpen = !search.forecast.isGone(task) && isAllowed(search, chosen, task);
-    if (!isOpen || search.stillEases?.(obstacle, task) === false) {
+    const isAvailable = !search.forecast.isGone(task) && isAllowed(search, chosen, task);
+    if (!isAvailable || search.stillEases?.(obstacle, task) === false) {
       damages.delete(task);
       continue;
     }
@@ -190,12 +197,13 @@ function nextVictim(
   return best?.task;
 }
 
-/** A list of more than `MAX_VICTIMS` tasks may have been shortened, so its sum proves nothing. */
-const maySuffice = (tasks: readonly TaskView[], { shortage }: AgentObstacle): boolean =>
-  shortage === undefined || tasks.length > MAX_VICTIMS
-    ? tasks.length > 0
-    : tasks.reduce((sum, task) => sum + amountOf(task.resources, shortage.name), 0) >=
-      shortage.amount;
+/** Whether these tasks together may free enough to remove the obstacle. */
+function maySuffice(tasks: readonly TaskView[], { shortage }: AgentObstacle): boolean {
+  // A list of more than `MAX_VICTIMS` tasks may have been shortened, so its sum proves nothing.
+  if (shortage === undefined || tasks.length > MAX_VICTIMS) return tasks.length > 0;
+  const freed = tasks.reduce((sum, task) => sum + amountOf(task.resources, shortage.name), 0);
+  return freed >= shortage.amount;
+}
 
 /** The cost of one step of the search. `Forecast.visits` explains the unit. */
 const STEP_VISITS = 50;
@@ -216,7 +224,7 @@ export function isAllowed(
  * Drops unnecessary victims from `chosen`, and returns the rest. The function tries to drop the
  * most damaging victim first.
  */
-function reprieve(search: VictimSearch, chosen: readonly TaskView[]): readonly TaskView[] {
+function withoutNeedless(search: VictimSearch, chosen: readonly TaskView[]): readonly TaskView[] {
   const { forecast } = search;
   const spared = new Set<TaskView>();
   const worstFirst = mostPromisingFirst(chosen, {}, (task) => search.damageOf([task])).toReversed();
@@ -229,7 +237,10 @@ function reprieve(search: VictimSearch, chosen: readonly TaskView[]): readonly T
   return chosen.filter((task) => !spared.has(task));
 }
 
-/** The index in a `Damage` at which the number of victims is stored. */
+/**
+ * A `Damage` is a list of criteria, the most important first. This is the index of the number of
+ * victims. The criteria before it count what is worse to lose, such as production or essential tasks.
+ */
 export const COUNT = 9;
 /**
  * The index in a `Damage` that favors victims from roles with a high share. See
@@ -254,11 +265,13 @@ function lowerBounds(
   if (shortage === undefined || !isAdditive) return (_task, damage) => damage;
   const { name, amount } = shortage;
   const largest = Math.max(...options.map(({ task }) => amountOf(task.resources, name)));
-  const place = Math.min(...options.map(({ damage }) => damage[ROLES] ?? 0)) - chosen.roles;
+  const leastRolesPerVictim =
+    Math.min(...options.map(({ damage }) => damage[ROLES] ?? 0)) - chosen.roles;
   return (task, damage) => {
     const further = Math.ceil((amount - amountOf(task.resources, name)) / largest);
     if (further <= 0) return damage;
-    const roles = (damage[ROLES] ?? 0) + further * place;
+    const roles = (damage[ROLES] ?? 0) + further * leastRolesPerVictim;
+    // The remaining criteria are unknown, so the bound assumes the best.
     return [...damage.slice(0, COUNT), chosen.count + 1 + further, roles, Number.NEGATIVE_INFINITY];
   };
 }
@@ -302,7 +315,7 @@ const mostPromisingFirst = (
 ): readonly Option[] => tasks.map((task) => optionOf(task, lacks, damageOf(task))).sort(byPromise);
 
 /** Returns a key that interchangeable tasks share. Such tasks differ only in age and name. */
-const kindOf = memoizeInKey((task: TaskView): string => {
+const interchangeKeyOf = memoizeInKey((task: TaskView): string => {
   const { agent, role, resources, reserved, pod, readySinceMs, templateHash } = task;
   const owner = task.jobUid ?? [task.framework, task.tier, pod.spec.containers[0]?.ports];
   return stableJson([

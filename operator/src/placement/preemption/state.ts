@@ -16,7 +16,8 @@ export function expectEnd(
   task: TaskView,
   by: 1 | -1 = 1,
 ): void {
-  if (forecast.isGone(task) === (by === 1)) return;
+  const willEnd = by === 1;
+  if (forecast.isGone(task) === willEnd) return;
   forecast.toggle(task);
   order.noteLoss(task, by);
   const limit = budgets.limitOf(task.pod);

@@ -22,17 +22,21 @@ import { lowestGradeIn, type RunningClass, type Standing } from './taskIndex.ts'
  */
 export const MAX_WAIT_MS = 120_000;
 
-/** Ranks possible victims by the damage that their eviction causes. */
+/**
+ * Ranks possible victims by the damage that their eviction causes. `damageOf` lists the criteria.
+ * The damage depends on the victims that the pass has chosen before, which `noteLoss` records.
+ */
 export class VictimOrder {
   readonly #forecast: Forecast;
   readonly #roles: readonly RoleSpec[];
   readonly #wasRefused: (uid: string) => boolean;
+  /** Returns a task's current role, tier, priority and gang. */
   readonly standingOf: (task: TaskView) => Standing;
-  /** Knows only the victims that are decided. That of the forecast also has those that are being tried. */
+  /** Counts only the chosen victims as removed. The forecast's copy also counts those being tried. */
   readonly #essentials: Essentials;
   /** How many members of each gang are victims in the forecast, by job uid. */
   readonly #lostMembers = new Map<string | undefined, number>();
-  /** How many more members each gang can lose, by `#quorumKey`. */
+  /** How many more members each gang can lose, by `#minimumKey`. */
   readonly #spare = new Map<string, number>();
   readonly #gangs = new Map<string | undefined, { members: number; sinceMs: number }>();
   readonly #passesOn = new Map<RunningClass, boolean>();
@@ -71,14 +75,14 @@ export class VictimOrder {
 
   /** Returns how many more members like this one its gang can lose. It is negative once it breaks. */
   spareMembers(task: TaskView): number {
-    return entryOf(this.#spare, this.#quorumKey(task), () => {
+    return entryOf(this.#spare, this.#minimumKey(task), () => {
       const { gang = { minCount: 0 } } = this.standingOf(task);
       return spareAmong(gang, this.#membersOf(task));
     });
   }
 
-  /** Returns a key that is equal for the members that can stand for each other. */
-  #quorumKey(task: TaskView): string {
+  /** Returns a key for the members that count towards the same minimum: a gang, or one of its parts. */
+  #minimumKey(task: TaskView): string {
     const { gang } = this.standingOf(task);
     return `${task.jobUid} ${gang?.needsEachPart && gang.part}`;
   }
@@ -106,7 +110,7 @@ export class VictimOrder {
     const pool = this.#poolAt(task.agent);
     if (pool !== undefined) this.#sharesIn(pool).noteLoss(task, by);
     if (task.deleting || this.standingOf(task).gang === undefined) return;
-    this.#spare.set(this.#quorumKey(task), this.spareMembers(task) - by);
+    this.#spare.set(this.#minimumKey(task), this.spareMembers(task) - by);
     this.#lostMembers.set(task.jobUid, (this.#lostMembers.get(task.jobUid) ?? 0) + by);
   }
 
@@ -117,7 +121,8 @@ export class VictimOrder {
    * 2. fewer tasks whose eviction was refused before, so that all other tasks are tried first;
    * 3. a lower tier (the highest tier among the victims counts);
    * 4. fewer essential tasks. Each Pod that a victim owns, or that its replacement would preempt, counts too;
-   * 5. fewer members of stores, then fewer tasks that only a drain or a rollout needs, and then fewer without retries;
+   * 5. fewer essential members of databases and other stores, then fewer tasks that only a drain or a
+   *    rollout needs (`margin`), and then fewer tasks that get no retry;
    * 6. fewer members of gangs that fall below their minimum size;
    * 7. no task that may take longer than `MAX_WAIT_MS` to stop;
    * 8. fewer tasks. If a gang falls below its minimum size, each of its members counts once;
@@ -130,7 +135,13 @@ export class VictimOrder {
    * Guarantees: adding a victim always increases the damage.
    */
   damageOf(victims: readonly TaskView[], crowding = 0, gain = 0): Damage {
-    let [production, refused, tier, slow, roles, priorities, size] = [0, 0, 0, 0, 0, 0, 0];
+    let production = 0;
+    let refused = 0;
+    let tier = 0;
+    let slow = 0;
+    let roles = 0;
+    let priorities = 0;
+    let size = 0;
     let oldestMs = Number.MAX_SAFE_INTEGER;
     for (const task of victims) {
       const standing = this.standingOf(task);
@@ -141,6 +152,7 @@ export class VictimOrder {
       roles += this.placeOf(task.role, task.agent);
       priorities += standing.priority;
       oldestMs = Math.min(oldestMs, task.startedAtMs ?? task.createdAtMs);
+      // CPU is in thousandths of a core and memory in bytes, so one core counts about as much as 4 GiB.
       size += amountOf(task.resources, 'cpus') * 4 + amountOf(task.resources, 'mem') / 2 ** 20;
     }
     const gangs = this.#gangsAmong(victims);
@@ -154,7 +166,7 @@ export class VictimOrder {
       stores,
       margin,
       withoutRetries,
-      gangs.needed,
+      gangs.stopped,
       slow,
       count,
       roles,
@@ -167,27 +179,34 @@ export class VictimOrder {
     ];
   }
 
-  #gangsAmong(victims: readonly TaskView[]): { needed: number; further: number } {
-    const cost = { needed: 0, further: 0 };
+  /**
+   * Returns the cost of the gangs that these victims take below their minimum. `stopped` counts all
+   * members of such gangs, and `further` corrects the number of victims to include them. A gang that
+   * earlier victims have already broken costs nothing.
+   */
+  #gangsAmong(victims: readonly TaskView[]): { stopped: number; further: number } {
+    const cost = { stopped: 0, further: 0 };
     const members = victims.filter((task) => this.standingOf(task).gang !== undefined);
     if (members.length === 0) return cost;
     for (const ofGang of Map.groupBy(members, ({ jobUid }) => jobUid).values()) {
       const task = ofGang[0] as TaskView;
-      const lost = Map.groupBy(ofGang, (member) => this.#quorumKey(member));
-      if (
-        [...lost.values()].every((alike) => this.spareMembers(alike[0] as TaskView) >= alike.length)
-      )
-        continue;
+      const lost = Map.groupBy(ofGang, (member) => this.#minimumKey(member));
+      const survives = [...lost.values()].every(
+        (alike) => this.spareMembers(alike[0] as TaskView) >= alike.length,
+      );
+      if (survives) continue;
       const left = this.membersLeft(task);
-      const isBroken =
+      const isAlreadyBroken =
         ofGang.some((member) => this.spareMembers(member) < 0) &&
         (this.#lostMembers.get(task.jobUid) ?? 0) > 0;
-      cost.needed += isBroken ? 0 : left;
-      cost.further += (isBroken ? 0 : left) - ofGang.length;
+      const stopped = isAlreadyBroken ? 0 : left;
+      cost.stopped += stopped;
+      cost.further += stopped - ofGang.length;
     }
     return cost;
   }
 
+  /** Counts the victims for the criteria 4, 5 and 12 of `damageOf`. */
   #lossesAmong(victims: readonly TaskView[]) {
     const losses = { essential: 0, stores: 0, margin: 0, withoutRetries: 0, sparse: 0 };
     const before: TaskView[] = [];
@@ -204,7 +223,10 @@ export class VictimOrder {
     return losses;
   }
 
-  /** True if the task's replacement would preempt an essential task: its role has no other of a lower priority. */
+  /**
+   * True if the task's replacement would in turn preempt an essential task. That is expected if all
+   * tasks of a lower priority in its role are essential, and one of them is large enough.
+   */
   #passesLossOn(task: TaskView): boolean {
     const { index } = this.#forecast;
     const own = index.classOf(task);
@@ -219,7 +241,7 @@ export class VictimOrder {
     });
   }
 
-  /** See `RoleShares.placeOf`. The shares are those in the agent's pool. */
+  /** Returns the role's position by share in the agent's pool. The highest share has position 0. */
   placeOf(role: string, agent: AgentId): number {
     return this.#sharesIn(this.#poolAt(agent)).placeOf(role);
   }

@@ -1,3 +1,12 @@
+/**
+ * Explains why a framework gets no offers, and why its tasks wait (`explainFramework`).
+ *
+ * A framework can list the tasks that it waits for in the Mesos call REQUEST. If it does not, Mezzo
+ * *assumes* that it waits for a task of its stated size, or *guesses* the size from its last task.
+ * A *line* is a set of equal waiting tasks. If a framework leaves room unused that Mezzo has made for
+ * it, a *back-off* pauses further evictions for it.
+ */
+
 import { describeFrameworkNote, describeNeeds } from '../../../../common/explain/frameworkNotes.ts';
 import { describeWait } from '../../../../common/explain/waits/describeWait.ts';
 import { storeCauses } from '../../../../common/explain/waits/storeCauses.ts';
@@ -66,6 +75,7 @@ export function explainFramework(
   const assumed = assumedLines(subject);
   const explained = new Set([...requested, ...assumed.values()].slice(0, MAX_EXPLAINED));
   const byRole = Map.groupBy(requested, ({ need }) => need.role);
+  // A framework wants no offers for the roles that it has suppressed.
   const wanted = new Set(member.roles);
   for (const role of member.suppressedRoles ?? []) wanted.delete(role);
   return roles?.map((reasons) => {
@@ -98,6 +108,7 @@ function assumedLines({ demand: { lines, held } }: Subject): ReadonlyMap<RolePat
   const withRoom = assumed.filter(({ tasks }) =>
     tasks.some(({ instance }) => served.has(instance)),
   );
+  // Later entries replace earlier ones.
   return new Map([...assumed, ...withRoom].map((line) => [line.need.role, line]));
 }
 
@@ -195,6 +206,7 @@ function awaitsNextBatch({ frameworks, demand }: Subject, { group, tasks }: Wait
   return open.length >= demand.held.maxOpen && tasks.some(({ instance }) => !served.has(instance));
 }
 
+/** True if the framework may only reclaim because it names no tier, and naming one would find victims. */
 const wouldPreemptByTier = ({ preemption, demand }: Subject, group: TaskGroup): boolean =>
   demand.historyOf(group.role).pausedUntilMs === undefined &&
   group.tier === 'production' &&
@@ -213,7 +225,7 @@ function notesOnOffers(subject: Subject, role: RolePath): readonly FrameworkNote
   return [{ code: 'OffersLeftUnused', answerMs: ANSWER_WAIT_MS }];
 }
 
-/** Leaves out the remainders of offers in which none of its tasks would fit. */
+/** Whether the framework has left offered room unused that was large enough for one of its tasks. */
 function hasLeftRoomUnused({ allocation, demand }: Subject, role: RolePath): boolean {
   const history = demand.historyOf(role);
   const pools = [...(allocation.lastTotals().pools?.keys() ?? [DEFAULT_POOL.name])];

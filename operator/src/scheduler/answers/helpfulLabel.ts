@@ -14,12 +14,15 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import { type ClusterSources, simulateQuota } from '../obstacles/simulate.ts';
 import { productionByRole } from '../shares/gatherSupply.ts';
 
-/** A label that differs on more nodes than this, and is never repeated, names single nodes. */
-const MAX_UNIQUE_KINDS = 3;
+/** A label with more values than this, each on one node only, identifies nodes and suits no Pool. */
+const MAX_UNIQUE_VALUES = 3;
 
 /**
  * Returns a node label for which a Pool with `byLabel` would help a waiting group. The group's rules
  * bind it to nodes with that label, and other roles hold more than their fair share of these nodes.
+ *
+ * Example: a task needs an A100 node. Its role has its share of the cluster, but another role uses all
+ * A100 nodes. With a pool for each GPU model, the task could reclaim its share of these nodes.
  */
 export function helpfulLabel(
   sources: ClusterSources,
@@ -47,14 +50,16 @@ export function helpfulLabel(
     return belowShare(book, classOf(group, group), (role) => helpful.has(role)) !== undefined;
   };
   return labels.find((label) => {
-    const kinds = Map.groupBy(agents, ({ id }) =>
+    const pools = Map.groupBy(agents, ({ id }) =>
       ownValue(nodes.get({ name: id })?.metadata.labels, label),
     );
-    const own = [...kinds.values()].filter((pool) => pool.some(isUsable));
-    return own.length < kinds.size && !namesNodes(kinds) && own.some(wouldBeOwed);
+    const usablePools = [...pools.values()].filter((pool) => pool.some(isUsable));
+    const excludesSome = usablePools.length < pools.size;
+    return excludesSome && !hasTooManyValues(pools) && usablePools.some(wouldBeOwed);
   });
 }
 
+/** Returns the node labels that the group's rules mention, except those like `hostname`. */
 function labelsIn({ placement, constraints }: TaskGroup): readonly string[] {
   const terms = placement?.nodeAffinity ?? [];
   const labels = new Set([
@@ -65,12 +70,14 @@ function labelsIn({ placement, constraints }: TaskGroup): readonly string[] {
   return [...labels].filter((label) => !/(host|node)[-_.]?(name|id)$/i.test(label)).sort();
 }
 
-function namesNodes(kinds: ReadonlyMap<string | undefined, readonly AllocatorAgent[]>): boolean {
-  const sizes = [...kinds].flatMap(([value, { length }]) => (value === undefined ? [] : length));
-  return sizes.length > (sizes.every((size) => size === 1) ? MAX_UNIQUE_KINDS : MAX_POOLS);
+function hasTooManyValues(
+  pools: ReadonlyMap<string | undefined, readonly AllocatorAgent[]>,
+): boolean {
+  const sizes = [...pools].flatMap(([value, { length }]) => (value === undefined ? [] : length));
+  return sizes.length > (sizes.every((size) => size === 1) ? MAX_UNIQUE_VALUES : MAX_POOLS);
 }
 
-/** Returns the book of a supposed pool, in which one instance of the group waits. */
+/** Returns the shares and usage of the roles in a supposed pool, in which one instance of the group waits. */
 function bookOf(
   books: ShareBooks,
   group: TaskGroup,

@@ -7,7 +7,7 @@ export interface Said {
   readonly causes: readonly WaitCause[];
   /** True if the causes are limits, and not the agents. */
   readonly isAtLimit: boolean;
-  /** The result of `exceedsAllowedAgents`. */
+  /** True if the task is too large for every agent that its rules allow. */
   readonly exceedsAllowed: boolean;
 }
 

@@ -76,14 +76,18 @@ function findRoom(
   const { group, served, candidates } = request;
   const inPlace = roomInPlace(sources, request, decide);
   if (inPlace !== undefined) return inPlace;
-  // Another job may await the reserved room of an old task, and is charged outside the reservation
-  // until that task ends. Both would wait for ever, although each pass finds quota for both.
-  const isLeftOut = ({ heldFor, holder, isAssumed, agent }: Allocation) =>
-    heldFor === group.jobKey
-      ? holder && (isAssumed || served?.has(holder.instance))
-      : served && candidates.some((old) => old.agent === agent && !isEmpty(old.reserved));
+  // The simulation treats two sorts of holds as free:
+  // - The job's own holds whose victims have ended (`served`), or whose plans are not stored yet.
+  // - Once the victims have ended, other jobs' holds beside an old task in reserved room. Such a job
+  //   may await that room, and uses quota outside the reservation until the old task ends. If its
+  //   hold counted, each job would wait for the other for ever.
+  const isLeftOut = ({ heldFor, holder, isAssumed, agent }: Allocation) => {
+    if (heldFor === group.jobKey) return holder && (isAssumed || served?.has(holder.instance));
+    return served && candidates.some((old) => old.agent === agent && !isEmpty(old.reserved));
+  };
   const holds = new Set(holdsIn(sources.snapshot().snapshot).filter(isLeftOut));
   const now = decide(simulateWithout(sources, group, { victims: [], holds }));
+  // `held` is the message that says why a successor has no room.
   // If some successors have room, replace their old tasks now. The next reconcile tries the rest.
   if (now.held === undefined || now.tasks.length > 0 || served) return now;
   const { plans, ending, yielding = [], whyNotMore } = askPreemption(sources, request);

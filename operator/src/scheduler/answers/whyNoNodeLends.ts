@@ -15,7 +15,7 @@ const UNREPORTED: readonly string[] = [
   'NoRecentReport',
 ] satisfies (keyof typeof LENDING_FAULTS)[];
 
-/** A cache returns the same list until an Agent changes, so all waiting workloads share one pass. */
+/** A cache returns the same list until an Agent changes, so all waiting workloads share one result. */
 const refusalsOf = memoize((agents: readonly AgentObject[]): readonly Refusal[] => {
   const refusing = [];
   for (const { metadata, status } of agents) {
@@ -24,6 +24,7 @@ const refusalsOf = memoize((agents: readonly AgentObject[]): readonly Refusal[] 
     if (lending) refusing.push({ ...lending, node: metadata.name });
   }
   refusing.sort((left, right) => (left.node < right.node ? -1 : 1));
+  // The result has one entry, for the most common reason, or none.
   const [alike = []] = [...Map.groupBy(refusing, ({ reason }) => reason).values()].sort(
     (left, right) => right.length - left.length,
   );

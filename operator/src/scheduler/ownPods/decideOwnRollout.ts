@@ -1,3 +1,9 @@
+/**
+ * An upgrade of Mezzo starts a new Pod before it stops the old one. In a full cluster the new Pod
+ * would wait for ever. `decideOwnRollout` decides whether an old Pod may stop first, so that the new
+ * one *inherits* its room. "The chart" is Mezzo's Helm chart.
+ */
+
 import { equalJson } from '../../../../common/model/hash.ts';
 import { fits, type Resources } from '../../../../common/model/resources.ts';
 import { tolerates } from '../../../../common/model/taints.ts';
@@ -64,11 +70,12 @@ export function decideOwnRollout(facts: Facts): OwnRollout | undefined {
   const wanted = from.set.spec?.replicas ?? bound.length;
   const keep = Math.min(wanted, mustStay(facts, from));
   if (keep >= bound.length) return { kind: 'wait', why: whyItStays(facts, from) };
-  // A rival of the same priority could leave the cluster without an operator.
+  // Another waiting Pod could take the freed room first, and leave the cluster without an operator.
   const rival = others.find(
     (other) => (other.spec.priority ?? 0) >= (pod.spec.priority ?? 0) && canStart(other, from),
   );
-  if (rival === undefined || keep === wanted) return { kind: 'inherit', from, keep };
+  const isAlreadyScaledDown = keep === wanted;
+  if (rival === undefined || isAlreadyScaledDown) return { kind: 'inherit', from, keep };
   const { namespace, name } = rival.metadata;
   const why = `the waiting Pod ${namespace}/${name} could get it first; add a node, or remove that Pod`;
   return { kind: 'wait', why };
@@ -117,7 +124,7 @@ const surges = (set: ReplicaSet): boolean =>
 const desiredOf = (set: ReplicaSet): number =>
   numberIn(set, 'deployment.kubernetes.io/desired-replicas');
 
-/** The rules that `canStart` does not check. */
+/** Returns the rules that `canStart` does not check. They count as met if the old Pod has the same. */
 const rulesOf = ({ spec }: Pod) => [
   spec.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
   spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [],

@@ -1,7 +1,10 @@
 import { amountOf } from '../../../../common/model/resources.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
-/** What a node lacks. `cpu` remains after an actuator has throttled; `idleCpu` is of a node without one. */
+/**
+ * What a node lacks. An *actuator* is the optional program on a node that throttles borrowers. It
+ * reports `cpu` if throttling was not enough. A node without an actuator reports `idleCpu`.
+ */
 export type RevocationNeed =
   | { readonly kind: 'cpu'; readonly owner: string | undefined; readonly wantedMillis: number }
   | { readonly kind: 'idleCpu' }

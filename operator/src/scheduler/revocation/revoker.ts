@@ -53,11 +53,14 @@ const RETRY_MS = 200;
 
 /**
  * Tells each node which of its Pods borrow revocable capacity, and evicts one of them when the node
- * asks for that. An actuator asks if throttling has not freed enough. On a node without one, the node
- * agent asks if no CPU is idle.
+ * asks for that. There are two ways to ask:
+ * - An *actuator*, the optional program on a node that throttles borrowers, reports that throttling
+ *   has not freed enough CPU, or that memory is short (`answer`).
+ * - On a node without an actuator, the node agent reports that no CPU is idle (`relieve`).
  */
 export class Revoker {
   readonly #options: RevokerOptions;
+  /** The actions that run in the background, as "ACTION NODE". */
   readonly #busy = new Set<string>();
   /**
    * The nodes on which a borrower was being evicted at their last report. A report is an average
@@ -90,15 +93,18 @@ export class Revoker {
   }
 
   /**
-   * Evicts one borrower from a full node, unless the report may count one that has ended. That holds
-   * for a new leader's first report too, because the former leader may just have evicted.
+   * Evicts one borrower from a full node. Skips the first report after an eviction, which still counts
+   * the evicted Pod. Skips a new leader's first report too, as the former leader may just have evicted.
    */
   relieve(node: string): void {
     const { world, usage } = this.#options;
     for (const name of this.#outdated) if (!world.nodes.get({ name })) this.#outdated.delete(name);
     const isStopping = this.#tasksOn(node).some((task) => task.deleting || this.#isChosen(task));
     const isEvicting = isStopping || this.#busy.has(`revocation ${node}`);
-    if (!isEvicting && (this.#outdated.delete(node) || usage.latest(node)?.isFirst)) return;
+    if (!isEvicting) {
+      const wasOutdated = this.#outdated.delete(node);
+      if (wasOutdated || usage.latest(node)?.isFirst) return;
+    }
     this.#outdated.add(node);
     this.#begin('revocation', node, () => this.#revoke(node, { kind: 'idleCpu' }));
   }

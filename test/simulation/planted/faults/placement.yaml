@@ -24,8 +24,8 @@
 - name: youngVictims
   bug: reclaim does not wait for minRunSeconds
   file: placement/preemption/rights.ts
-  text: this.#hasCome(sinceMs + minRunMs)
-  replacement: this.#hasCome(sinceMs)
+  text: this.#checkDue(sinceMs + minRunMs)
+  replacement: this.#checkDue(sinceMs)
   scenario: sharing
 
 - name: budgetAllowsOneMore
@@ -157,8 +157,8 @@
 - name: minRunCountsFromWait
   bug: the minimum run time is counted from when the waiting task began to wait, not from the victim's start
   file: placement/preemption/rights.ts
-  text: 'this.#hasCome(sinceMs + minRunMs)'
-  replacement: 'this.#hasCome(times.sinceMs + minRunMs)'
+  text: 'this.#checkDue(sinceMs + minRunMs)'
+  replacement: 'this.#checkDue(times.sinceMs + minRunMs)'
   scenario: sharing
 
 - name: spareStartsFirst
@@ -235,9 +235,9 @@
 
 - name: extraPodCostsAReplica
   bug: a fair share takes a Pod of a rollout that exceeds the share only by its extra Pod
-  file: placement/preemption/rights.ts
-  text: "supposing(other.taskClass, -1,"
-  replacement: "supposing(other.taskClass, 0,"
+  file: placement/preemption/extraPod.ts
+  text: "supposing(ofExtra.taskClass, -1,"
+  replacement: "supposing(ofExtra.taskClass, 0,"
   scenario: sharing
   caughtBy: reclaim
 
