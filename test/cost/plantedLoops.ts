@@ -20,7 +20,7 @@ export const PLANTED_LOOPS: readonly PlantedLoop[] = [
     file: 'scheduler/holds/replacements.ts',
     inFunction: 'Replacements',
     ...before(
-      'if (isNews(event))',
+      'if (mayBeginOrComplete(event))',
       `if (event.kind === 'modified' && hasEnded(event.object) && !hasEnded(event.previous))
         for (const quota of this.#sources.world.quotas.list()) void quota.spec.role;`,
     ),

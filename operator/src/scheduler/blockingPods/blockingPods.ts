@@ -7,7 +7,8 @@
  * 1. A preemption creates its blocking Pod before it evicts (`protect`), and an update before it
  *    deletes the old Pod (`protectSuccessor`).
  * 2. The victims end. Their room stays free, because kube-scheduler counts the blocking Pod there.
- * 3. The task's Pod is bound, or the guest is nominated. Then the blocking Pod is deleted.
+ * 3. The *handover*: the task's Pod is bound, or the guest is nominated (`awaitHandover`). Then the
+ *    blocking Pod is deleted (`handOver`).
  */
 
 import { isBlockingPod } from '../../../../common/model/blockingPod.ts';
@@ -75,9 +76,11 @@ export const blockingPodKeysOf = (pod: Pod): readonly string[] =>
 /** The holds are read at this interval, because no event reports that one has begun or ended. */
 const CHECK_MS = 1_000;
 const REST_MS = 50;
-const RETRY_MS = 10_000;
+/** No blocking Pod is created for this long after the API server has refused one. */
+const AFTER_REFUSAL_MS = 10_000;
 const POLL_MS = 50;
-const RETRIES_MS = 1_000;
+/** How long kube-scheduler needs to retry its unschedulable Pods, once room has become free. */
+const SCHEDULER_RETRIES_MS = 1_000;
 /**
  * The Pods of a node take over from their blocking Pods one at a time (see `awaitHandover`). Each
  * Pod waits at most this long for the previous Pod to be bound. The time exceeds the longest
@@ -97,19 +100,16 @@ export class BlockingPods implements Controller, HandOver {
   readonly watches: readonly Watch[];
   readonly #options: Options;
   readonly #renewals: Renewals;
-  /**
-   * For each node, the Pod that was last allowed to take over from its blocking Pod
-   * (`awaitHandover`).
-   */
+  /** For each node, the last Pod that `awaitHandover` has let through. */
   readonly #lastHandovers: ExpiringCache<Pod>;
   /** For each controller, the last *stray*: a Pod that was bound to another node than Mezzo chose. */
   readonly #strays: ExpiringCache<Pod>;
   /** The placed guests that have met a blocking Pod on their node. */
-  readonly #contested = new WeakSet<Pod>();
-  /** From the last run of `#pass` that has ended. */
+  readonly #metBlockingPod = new WeakSet<Pod>();
+  /** The blocking Pods that only wait for a handover, as of the last finished `#applyPlan`. */
   #awaited: BlockingPodPlan['awaited'] = new Map();
   #running: Promise<unknown> = Promise.resolve();
-  /** The queued run of `#pass`. All calls of `#sync` share this run until it begins. */
+  /** The queued run of `#applyPlan`. All calls of `#sync` share this run until it begins. */
   #next: Promise<void> | undefined;
   /** After the API server refuses a blocking Pod, none is created before this monotonic time. */
   #retryAtMs = 0;
@@ -127,7 +127,7 @@ export class BlockingPods implements Controller, HandOver {
       watch(options.world.pods, (event) => {
         const { object: pod } = event;
         const isStray = event.kind === 'modified' && hasStrayed(event.previous, pod);
-        if (isStray) this.#strays.set(kindOf(pod), pod, STRAY_MS);
+        if (isStray) this.#strays.set(controllerUidOf(pod), pod, STRAY_MS);
         return isStray || matters(pod) ? [ALL] : [];
       }),
     ];
@@ -186,7 +186,7 @@ export class BlockingPods implements Controller, HandOver {
     if (this.#next !== undefined) return this.#next;
     const next = this.#running.then(() => {
       this.#next = undefined;
-      return this.#pass();
+      return this.#applyPlan();
     });
     this.#next = next;
     this.#running = next.catch(logIfBug(this.#options.log));
@@ -194,48 +194,51 @@ export class BlockingPods implements Controller, HandOver {
   }
 
   /**
-   * Resolves once a placed Pod may take over from its blocking Pod. The Pods of a node go one by
-   * one.
+   * The launcher calls this method before it starts a placed Pod. Resolves once the Pod may take
+   * over from its blocking Pod. The Pods of a node go one by one.
    *
    * kube-scheduler can count the room of another hold twice: once for the blocking Pod, and once
-   * for the hold's victims or its new Pod. The node then looks too full. If kube-scheduler tries to
-   * place `pod` at that moment, it removes the Pod's nomination. So the Pod waits, but not for long
-   * if all blocking Pods belong to Pods that wait in the same way: the node has then really lost
-   * room.
+   * for the hold's victims or its new Pod. The node then looks too full, and kube-scheduler would
+   * remove the nomination of `pod`. So the Pod waits while the node looks full. If all blocking
+   * Pods there only wait for a handover too, the node has really lost room, and the wait is
+   * limited.
    */
   async awaitHandover(pod: Pod): Promise<void> {
     const { world, clock, signal } = this.#options;
     if (hasNode(pod) || this.isIdle) return;
-    // The current run of `#pass` may still be creating the Pod's blocking Pod.
+    // The current run of `#applyPlan` may still be creating the Pod's blocking Pod.
     await this.#running;
     const task = taskViewOf(pod);
     const pause = (ms: number) => sleep(clock, ms, signal).catch(() => undefined);
-    const isContested = () => world.pods.byIndex(BLOCKING_PODS, task.agent).length > 0;
-    if (isContested() && pod.guest !== undefined) this.#contested.add(pod);
-    if (isContested() && this.#blockingPodOf(task) === undefined)
+    const hasBlockingPods = () => world.pods.byIndex(BLOCKING_PODS, task.agent).length > 0;
+    if (hasBlockingPods() && pod.guest !== undefined) this.#metBlockingPod.add(pod);
+    if (hasBlockingPods() && this.#blockingPodOf(task) === undefined)
       await this.#sync().catch(() => undefined);
     let stalledMs = 0;
-    while (isContested() && !signal.aborted) {
+    while (hasBlockingPods() && !signal.aborted) {
       if (pod.guest !== undefined && !isAsPlaced(world.pods.get(pod.metadata), pod)) return;
-      if (!this.#isTaken(task.agent)) {
+      if (!this.#isHandoverRunning(task.agent)) {
         if (this.mustYield(pod)) return;
         stalledMs = this.#areAllAwaited(task.agent) ? stalledMs + POLL_MS : 0;
         if (!this.#looksFull(task) || stalledMs > MAX_HANDOVER_MS) break;
       }
       await pause(POLL_MS);
     }
-    if (!isContested()) return;
+    if (!hasBlockingPods()) return;
     this.#lastHandovers.set(task.agent, pod, MAX_HANDOVER_MS);
     // When room becomes free, kube-scheduler retries each unschedulable Pod that has no gate. If
     // this Pod is one of them, give the retries time to finish.
     const cached = world.pods.get(pod.metadata);
     if (cached !== undefined && isUnschedulable(cached) && !this.mustBind(pod))
-      await pause(RETRIES_MS);
+      await pause(SCHEDULER_RETRIES_MS);
   }
 
+  /** True if the guest has lost its room while it waited, and would take that of a successor. */
   mustYield(pod: Pod): boolean {
     const { world, holds } = this.#options;
-    return this.#contested.has(pod) && takesKeptRoom(world, holds.allRequests(), taskViewOf(pod));
+    return (
+      this.#metBlockingPod.has(pod) && takesKeptRoom(world, holds.allRequests(), taskViewOf(pod))
+    );
   }
 
   /**
@@ -277,11 +280,8 @@ export class BlockingPods implements Controller, HandOver {
     return here.every(({ metadata }) => awaited.some((pod) => pod.metadata.uid === metadata.uid));
   }
 
-  /**
-   * True if a Pod still has its turn on this node (see `awaitHandover`). A turn lasts while the Pod is
-   * launching or unbound.
-   */
-  #isTaken(agent: string): boolean {
+  /** True while the Pod of the node's last handover is still being launched, or is unbound. */
+  #isHandoverRunning(agent: string): boolean {
     const { world, coming } = this.#options;
     const { metadata, guest } = this.#lastHandovers.get(agent) ?? {};
     if (metadata === undefined) return false;
@@ -293,6 +293,7 @@ export class BlockingPods implements Controller, HandOver {
     return cached !== undefined && isSame(cached) && isUnbound(cached) && !hasEnded(cached);
   }
 
+  /** True if the task does not fit beside the node's Pods and the blocking Pods of other holds. */
   #looksFull(task: TaskView): boolean {
     const { pods, nodes } = this.#options.world;
     const own = this.#blockingPodOf(task);
@@ -307,7 +308,7 @@ export class BlockingPods implements Controller, HandOver {
     return overlaps(task.resources, subtract(used, nodeCapacity(node)));
   }
 
-  async #pass(): Promise<void> {
+  async #applyPlan(): Promise<void> {
     const { kube, clock, log } = this.#options;
     if (this.isIdle) return;
     const { missing, awaited, surplus } = decideBlockingPods(this.#gather());
@@ -323,7 +324,7 @@ export class BlockingPods implements Controller, HandOver {
       })
       .catch((error: unknown) => {
         if (!isKubeError(error, 'forbidden', 'invalid', 'notFound', 'undecided')) throw error;
-        this.#retryAtMs = clock.monotonicMs() + RETRY_MS;
+        this.#retryAtMs = clock.monotonicMs() + AFTER_REFUSAL_MS;
         log.warn(
           'a blocking Pod was refused, so Pods outside Mezzo may take the capacity of victims',
           {
@@ -339,7 +340,7 @@ export class BlockingPods implements Controller, HandOver {
     const rivals = requests.length === 0 ? [] : this.#rivals();
     return {
       requests,
-      rivals: [...new Map(rivals.map((pod) => [kindOf(pod), pod])).values()],
+      rivals: [...new Map(rivals.map((pod) => [controllerUidOf(pod), pod])).values()],
       nodeOf: (name) => {
         const node = world.nodes.get({ name });
         return node && { ...seenNodeOf(node), capacity: nodeCapacity(node) };
@@ -383,6 +384,7 @@ export class BlockingPods implements Controller, HandOver {
     return name?.startsWith('system-') ? undefined : name;
   }
 
+  /** Returns the Pods that kube-scheduler might put into held room. */
   #rivals(): readonly Pod[] {
     const refused = this.#options.world.pods.byIndex(UNSCHEDULABLE, UNSCHEDULABLE);
     return this.#strays.size === 0 ? refused : [...this.#strays.values(), ...refused];
@@ -396,7 +398,7 @@ export class BlockingPods implements Controller, HandOver {
   }
 }
 
-const kindOf = (pod: Pod): string => controllerOf(pod)?.uid ?? pod.metadata.uid ?? '';
+const controllerUidOf = (pod: Pod): string => controllerOf(pod)?.uid ?? pod.metadata.uid ?? '';
 
 const hasStrayed = (before: Pod, after: Pod): boolean =>
   (ignoredAgentOf(before, after) ?? NO_AGENT) !== NO_AGENT;

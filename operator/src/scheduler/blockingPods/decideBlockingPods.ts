@@ -1,3 +1,9 @@
+/**
+ * kube-scheduler knows nothing of holds, but it keeps room free for a Pod that is nominated for a
+ * node. A *blocking Pod* is a gated Pod of a hold's size, which Mezzo nominates for the hold's
+ * node. It never runs. This file decides which blocking Pods should exist, and builds them.
+ */
+
 import { BLOCKING_POD_FOR, BLOCKING_POD_GATE } from '../../../../common/model/blockingPod.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import { fits, isEmpty, type Resources } from '../../../../common/model/resources.ts';
@@ -37,21 +43,14 @@ export interface BlockingPodFacts {
 }
 
 export interface BlockingPodPlan {
-  /**
-   * The hold requests whose blocking Pod does not exist yet, or is not yet nominated for a node.
-   */
+  /** The requests whose blocking Pod does not exist yet, or is not yet nominated for a node. */
   readonly missing: readonly HoldRequest[];
-  /**
-   * The blocking Pods that stay only until an arriving Pod takes over, by the `holdKey` of that
-   * Pod.
-   */
+  /** The blocking Pods that stay only until an arriving Pod takes over, by its `holdKey`. */
   readonly awaited: ReadonlyMap<string, Pod>;
   readonly surplus: readonly Pod[];
 }
 
-/**
- * Maximum number of blocking Pods. Further holds get a blocking Pod only when earlier holds end.
- */
+/** Further holds get a blocking Pod only when earlier holds end. */
 const MAX_BLOCKING_PODS = 1_000;
 
 const sizeOf = ({ needs, resources }: HoldRequest): Resources => needs ?? resources;
@@ -107,13 +106,15 @@ export function decideBlockingPods(facts: BlockingPodFacts): BlockingPodPlan {
   };
 }
 
+/** Returns the `holdKey` of the hold for which a blocking Pod was made: `workload#instance`. */
 export const standsFor = ({ metadata }: Pod): string =>
   metadata.annotations?.[BLOCKING_POD_FOR] ?? '';
 
 /**
- * The ways in which a blocking Pod's key may match that of an arriving Pod, best first. A vacancy
- * that moves to another PodSet keeps only its number. The room of a hold that has ended goes to any
- * Pod.
+ * The ways in which a blocking Pod's key may match that of an arriving Pod, best first:
+ * 1. The same instance.
+ * 2. The same instance number, because a rollout can pass a hold to another PodSet.
+ * 3. Any Pod, because the room of a hold that has ended may go to any.
  */
 const MATCHES: readonly ((blockingPod: string, arriving: string) => boolean)[] = [
   (blockingPod, arriving) => blockingPod === arriving,
@@ -130,7 +131,8 @@ function pairUp(
   const free = [...blockingPods];
   for (const matches of MATCHES)
     for (const key of arriving) {
-      const at = pairs.has(key) ? -1 : free.findIndex((pod) => matches(standsFor(pod), key));
+      if (pairs.has(key)) continue;
+      const at = free.findIndex((pod) => matches(standsFor(pod), key));
       if (at >= 0) pairs.set(key, free.splice(at, 1)[0] as Pod);
     }
   return pairs;

@@ -12,8 +12,10 @@ const MAX_PER_SECOND = 10;
 type Options = Pick<SchedulerTools, 'kube' | 'clock'>;
 
 /**
- * Changes each blocking Pod regularly. Before Kubernetes 1.37, a restarted kube-scheduler ignores
- * the nomination of a gated Pod until that Pod changes, and nothing reports the restart.
+ * A *blocking Pod* is a gated Pod that is nominated for a node, so that kube-scheduler keeps held
+ * room free. This class changes each blocking Pod regularly. Before Kubernetes 1.37, a restarted
+ * kube-scheduler ignores the nomination of a gated Pod until that Pod changes, and nothing reports
+ * the restart.
  */
 export class Renewals {
   readonly #options: Options;

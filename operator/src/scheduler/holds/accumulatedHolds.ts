@@ -27,9 +27,7 @@ interface Options extends WorkloadSources {
 export interface Accumulation {
   readonly workload: Workload;
   readonly record: StoredAccumulation;
-  /**
-   * The hold requests for the instances that have neither a task nor a hold from another source.
-   */
+  /** The requests of the instances that have neither a task nor a hold from another source. */
   readonly places: readonly HoldRequest[];
   /** The requests of the instances that have another hold, such as the hold of a preemption. */
   readonly superseded: readonly HoldRequest[];
@@ -83,7 +81,7 @@ export class AccumulatedHolds implements HoldSource {
       const workload = workloads.get(jobKey);
       const record = this.#assumed.get(jobKey) ?? workload?.records.gathering;
       if (workload === undefined || record === undefined) return [];
-      return { workload, record, places: keptRequestsOf(workload, record) };
+      return { workload, record, places: cachedRequestsOf(workload, record) };
     });
     const unspent = new Set(allocation().unspent(accumulations.flatMap(({ places }) => places)));
     return accumulations
@@ -108,6 +106,11 @@ export class AccumulatedHolds implements HoldSource {
     return new Set(places.filter(({ purpose }) => purpose.startsGang).map(holdKey));
   }
 
+  /**
+   * Requests, for each place, the room that the agent's tasks and all earlier holds leave.
+   * `book.table` caches each request until its inputs or its `topics` change, and `poll` adds a
+   * value to watch.
+   */
   addTo(book: HoldBook): void {
     const { world, workloads, allocation } = this.#options;
     const assumed = () =>
@@ -140,7 +143,7 @@ export class AccumulatedHolds implements HoldSource {
   }
 }
 
-const keptRequestsOf = memoizePair(requestsOf);
+const cachedRequestsOf = memoizePair(requestsOf);
 
 function requestsOf(workload: Workload, record: StoredAccumulation): readonly HoldRequest[] {
   const { key: jobKey, tier, framework } = workload;

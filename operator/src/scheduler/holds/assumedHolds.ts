@@ -15,7 +15,11 @@ export type PlannedRoom = Omit<HoldRequest, 'purpose'>;
 interface Options {
   readonly world: World;
   readonly launcher: Pick<Launcher, 'assumed' | 'follow'>;
-  /** Called when a plan is stored or given up, with the `holdKey`s that are then in doubt. */
+  /**
+   * Called when a plan is stored or given up. If an unexpected Pod has appeared on its agents,
+   * `doubted` has the `holdKey`s of its instances. Nothing is evicted for them until a pass checks
+   * them.
+   */
   readonly onEnd: (doubted: readonly string[]) => void;
 }
 
@@ -23,7 +27,7 @@ interface Plan {
   /** By `holdKey`. */
   readonly requests: Map<string, HoldRequest>;
   readonly agents: readonly AgentId[];
-  /** The keys of the Pods that the plan has counted, or that have respected its holds. */
+  /** The keys of the expected Pods: counted by the plan, or placed around its holds. */
   readonly known: Set<string>;
 }
 
@@ -32,8 +36,8 @@ interface Plan {
  * *assumes* a Pod before it binds it. Work that arrives during the dry runs and writes would
  * otherwise start in that room, and be evicted too.
  *
- * The plan may yet be refused, so such a hold does nothing but keep room and quota: it takes no
- * offered room, gets no blocking Pod, and leaves the instance's other hold as it is.
+ * The plan may yet be refused, so such a hold does nothing but keep room and quota. It takes no
+ * offered room, is not shown to kube-scheduler, and leaves the instance's other hold as it is.
  */
 export class AssumedHolds implements HoldSource {
   readonly #plans = new Set<Plan>();
@@ -41,7 +45,8 @@ export class AssumedHolds implements HoldSource {
 
   constructor(options: Options) {
     this.#options = options;
-    // A framework may launch on an offer that is older than the hold.
+    // Mezzo's own launches respect the holds, so they are expected. A framework's launch is not,
+    // because it may use an offer that is older than the hold.
     options.launcher.follow((agent) => {
       for (const { known } of this.#plans)
         for (const pod of options.launcher.assumed(agent))
@@ -70,16 +75,16 @@ export class AssumedHolds implements HoldSource {
       return await store();
     } finally {
       this.#plans.delete(plan);
-      this.#options.onEnd(this.#hasStranger(plan) ? rooms.map(holdKey) : []);
+      this.#options.onEnd(this.#hasUnexpectedPod(plan) ? rooms.map(holdKey) : []);
     }
   }
 
   /** True if another party's Pod has appeared on any agent of the instance's plan since its decision. */
   isOutdated(key: string): boolean {
-    return [...this.#plans].some((plan) => plan.requests.has(key) && this.#hasStranger(plan));
+    return [...this.#plans].some((plan) => plan.requests.has(key) && this.#hasUnexpectedPod(plan));
   }
 
-  #hasStranger({ agents, known }: Plan): boolean {
+  #hasUnexpectedPod({ agents, known }: Plan): boolean {
     return this.#podsOn(agents).some((key) => !known.has(key));
   }
 
@@ -94,6 +99,7 @@ export class AssumedHolds implements HoldSource {
     for (const { requests } of this.#plans) requests.delete(holdKey(target));
   }
 
+  /** Leaves out the victims that have ended. A victim without a uid is still being launched. */
   addTo(book: HoldBook): void {
     const { world } = this.#options;
     const unended = (victim: TaskView) => {

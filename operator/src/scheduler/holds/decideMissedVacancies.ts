@@ -1,3 +1,9 @@
+/**
+ * When a Deployment deletes a Pod, Mezzo holds its room, a *vacancy*, for the Pod that replaces it.
+ * If no operator ran at that moment, the vacancy was missed. A new leader guesses such vacancies
+ * here.
+ */
+
 import type { AgentId } from '../../../../common/model/ids.ts';
 import {
   amountOf,
@@ -59,7 +65,10 @@ function successorsIn(service: WaitingService, awayFromMs: number): readonly Pod
     .slice(vacancies);
 }
 
-/** A larger Pod without room is taken to replace one like `old`, whose room an undo will need. */
+/**
+ * A waiting Pod that fits nowhere probably replaces a smaller Pod like `old`, whose room a rollback
+ * will need. Returns the task with the labels of `old`, and at most its size.
+ */
 function withRevisionOf(old: Pod, task: TaskView): TaskView {
   const { name, uid = '' } = task.pod.metadata;
   const pod = { ...task.pod, metadata: { ...old.metadata, name, uid } };

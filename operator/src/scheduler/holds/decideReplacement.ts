@@ -1,4 +1,7 @@
 /**
+ * When a task of a service stops, Mezzo keeps its room and quota for its successor. A `Replacement`
+ * records that. `decideReplacement` is its state machine, and ends it if no successor comes in time.
+ *
  *   ┌──────────┐ 1 ┌────────┐ 2 ┌─────────┐ 4 ┌──────────┐
  *   │ stopping │──►│ vacant │──►│ pending │──►│ unusable │◄── 5, from every state
  *   └──────────┘   │        │◄──│         │   └──────────┘
@@ -50,8 +53,12 @@ export type ReplacementEvent =
   | Observation
   /** `isEmpty` is true if the old task has ended, and no resources are held in its place. */
   | { readonly kind: 'roomChecked'; readonly check: RoomCheck; readonly isEmpty: boolean }
-  /** After `rolloutSeen` a vacancy is kept longer, in case the rollout is undone. */
-  | { readonly kind: 'startFailed' | 'rolloutSeen' | 'gangIdle' };
+  /** The successor could not start in the held room. */
+  | { readonly kind: 'startFailed' }
+  /** The guest's owner is in a rollout. Its room is then kept longer, in case of a rollback. */
+  | { readonly kind: 'rolloutSeen' }
+  /** Another member has observed `isGangIdle`. */
+  | { readonly kind: 'gangIdle' };
 
 export const TIME_LIMITS = {
   /** For a step that needs no other task's room: the eviction of a guest, or a successor's start. */
@@ -64,35 +71,60 @@ export const TIME_LIMITS = {
   rolloutMs: 600_000,
 } as const;
 
-type Deadline = readonly ['monotonicMs' | 'wallMs', (of: Replacement, live?: TaskView) => number];
+interface Deadline {
+  readonly clock: 'monotonicMs' | 'wallMs';
+  /** Returns infinity if the deadline does not apply. `live` is the old task, until it has ended. */
+  readonly at: (replacement: Replacement, live?: TaskView) => number;
+}
 
 /** Decisions read the time only through these rows, so `nextDeadlines` cannot miss one. */
-// biome-ignore format: one row per deadline
 const DEADLINES = {
   /** If the guest is not terminating by then, the eviction that Mezzo announced has failed. */
-  eviction:  ['monotonicMs', ({ old, stoppedMs }, live) => old.pod.guest && live?.deleting === false ? stoppedMs + TIME_LIMITS.stepMs : Infinity],
-  extraRoom: ['monotonicMs', ({ stoppedMs }, live) => live ? stoppedMs + TIME_LIMITS.stoppingMs : Infinity],
-  pending:   ['monotonicMs', ({ state }) => state.kind === 'pending' ? state.pendingMs + TIME_LIMITS.stepMs : Infinity],
-  vacancy:   ['monotonicMs', (each) => vacantSinceMs(each) + maxVacantMs(each)],
-  backOff:   ['wallMs',      ({ cause, dueMs = 0 }) => cause === 'failure' ? dueMs + TIME_LIMITS.stepMs : -Infinity],
-  stuck:     ['wallMs',      (_, live) => live ? stuckAfterMs(live.pod) + 1 : Infinity],
+  eviction: {
+    clock: 'monotonicMs',
+    at: ({ old, stoppedMs }, live) =>
+      old.pod.guest && live?.deleting === false ? stoppedMs + TIME_LIMITS.stepMs : Infinity,
+  },
+  /** While the old task is still stopping after this time, no more than its own room is held. */
+  extraRoom: {
+    clock: 'monotonicMs',
+    at: ({ stoppedMs }, live) => (live ? stoppedMs + TIME_LIMITS.stoppingMs : Infinity),
+  },
+  /** The pending successor should have started. */
+  pending: {
+    clock: 'monotonicMs',
+    at: ({ state }) => (state.kind === 'pending' ? state.pendingMs + TIME_LIMITS.stepMs : Infinity),
+  },
+  /** The old task's room has been empty for too long. */
+  vacancy: {
+    clock: 'monotonicMs',
+    at: (replacement) => vacantSinceMs(replacement) + maxVacantMs(replacement),
+  },
+  /** The successor of a failed task has had time to start. For other causes, this is always past. */
+  backOff: {
+    clock: 'wallMs',
+    at: ({ cause, dueMs = 0 }) => (cause === 'failure' ? dueMs + TIME_LIMITS.stepMs : -Infinity),
+  },
+  /** The old Pod counts as stuck terminating. */
+  stuck: { clock: 'wallMs', at: (_, live) => (live ? stuckAfterMs(live.pod) + 1 : Infinity) },
 } as const satisfies Record<string, Deadline>;
 
 export function isPast(name: keyof typeof DEADLINES, of: Replacement, seen: Observation): boolean {
-  const [clock, at]: Deadline = DEADLINES[name];
+  const { clock, at }: Deadline = DEADLINES[name];
   return seen[clock] >= at(of, seen.live);
 }
 
 /** Returns the next time on each clock at which a decision may change without an event. */
 export function nextDeadlines(of: Replacement, seen: Observation) {
   const next = { monotonicMs: Infinity, wallMs: Infinity };
-  for (const [clock, at] of Object.values<Deadline>(DEADLINES)) {
+  for (const { clock, at } of Object.values<Deadline>(DEADLINES)) {
     const atMs = at(of, seen.live);
     if (atMs > seen[clock]) next[clock] = Math.min(next[clock], atMs);
   }
   return next;
 }
 
+/** Returns when the old task ended. If a drained task has got room back, the time begins again. */
 function vacantSinceMs(replacement: Replacement): number {
   const { state, awaitedMs = -Infinity } = replacement;
   return Math.max(state.endedMs ?? Infinity, awaitsNode(replacement) ? -Infinity : awaitedMs);
@@ -106,6 +138,7 @@ function maxVacantMs(replacement: Replacement): number {
     return successor.needsVictims && cause !== 'failure' ? preemptionMs : stepMs;
   }
   const { ref, holdMs } = ownerKindOf(old.pod.guest.owner).succession;
+  // Without `ref` Mezzo cannot read the owner, and only a pending Pod shows that a successor comes.
   const isWanted = ref !== undefined || state.kind !== 'vacant';
   if (isWanted && awaitsNode(replacement)) return Math.max(holdMs, rolloutMs);
   return isForRollout ? rolloutMs : holdMs;
@@ -133,6 +166,7 @@ export function decideReplacement(
       return isRoomGone && !mayKeepOnlyQuota(next) ? undefined : next;
     }
     case 'startFailed':
+      // The failure says nothing about the room while other tasks are still charged for it.
       if (replacement.lastCheck?.isCrowded) return replacement;
       if (isForRollout)
         return { ...replacement, state: { kind: 'unusable', endedMs: state.endedMs } };
@@ -163,7 +197,8 @@ function afterObservation(replacement: Replacement, seen: Observation): Replacem
 }
 
 function nextState(replacement: Replacement, seen: Observation): ReplacementState {
-  const [{ old, state }, { live, pending, monotonicMs }] = [replacement, seen];
+  const { old, state } = replacement;
+  const { live, pending, monotonicMs } = seen;
   const endedMs = state.endedMs ?? (live ? undefined : monotonicMs);
   if (state.kind === 'unusable') return { kind: 'unusable', endedMs };
   if (endedMs === undefined) return state;
@@ -174,12 +209,16 @@ function nextState(replacement: Replacement, seen: Observation): ReplacementStat
   return isPast('pending', replacement, seen) ? { kind: 'unusable', endedMs } : state;
 }
 
-/** True if Mezzo has taken the room of an evicted task, or if its successor must queue. */
+/**
+ * True if the successor of an evicted task gets no hold, and waits like new work: Mezzo has taken
+ * the room for other work, or the old task's role was above a limit.
+ */
 const mustQueue = ({ cause, wasOverCommitted }: Replacement, seen: Observation): boolean =>
   CAUSES[cause].isEvicted && (seen.isVictim || wasOverCommitted);
 
 function isOverForJob(replacement: Replacement, seen: Observation): boolean {
-  const [{ old, cause, state }, { workload, pending }] = [replacement, seen];
+  const { old, cause, state } = replacement;
+  const { workload, pending } = seen;
   if (!workload || workload.uid !== old.jobUid || mustQueue(replacement, seen)) return true;
   // An extra instance may have replaced an evicted task already.
   const mayBeUnneeded = CAUSES[cause].isEvicted || (state.endedMs !== undefined && !pending);
@@ -195,6 +234,7 @@ function isOverForGuest(replacement: Replacement, seen: Observation): boolean {
   // A successor with a new name need not wait for a stuck Pod, and can start on another agent.
   if (!succession.isNumbered && isPast('stuck', replacement, seen)) return true;
   if (replacement.state.kind !== 'unusable' || awaitsNode(replacement)) return false;
-  // A Kubernetes Job's `holdMs` is long, and its gang must learn soon whether it will stay incomplete.
+  // A service keeps unusable room while the new Pod or a rollback could still run on that node. A
+  // Kubernetes Job gives it up at once: its gang must learn soon whether it will stay incomplete.
   return !isService || (seen.isClosedTo('successor') && seen.isClosedTo('former'));
 }

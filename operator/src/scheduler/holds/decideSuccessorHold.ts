@@ -1,3 +1,14 @@
+/**
+ * Decides what is kept for the successor of a stopped task, from best to worst:
+ * 1. A *whole* hold, for all that the successor needs.
+ * 2. A *partial* hold, on no more than the old task's room. The successor must find the rest.
+ * 3. No room.
+ *
+ * Without a whole hold, the successor may still get a *promise*: quota that is set aside for it.
+ * Example: an update replaces a task of 2 CPUs by one of 3, and must preempt for the third. The
+ * successor has a partial hold of 2 CPUs meanwhile.
+ */
+
 import { fits, isEmpty, max, min, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import { type Hold, isWhole, PURPOSES } from '../../capacity/hold.ts';
 import type { PromisedStart } from '../../capacity/quotaLedger.ts';
@@ -13,7 +24,10 @@ export interface SuccessorFacts extends Observation {
   readonly pool: string;
   /** True if a guest's successor runs another revision of its owner. */
   readonly hasOtherRevision: boolean;
-  /** Returns undefined if the agent is closed to the request. */
+  /**
+   * Says whether the request fits on its agent, and whether other tasks are charged for that room
+   * (`isCrowded`). Returns undefined if the agent is closed to the request.
+   */
   readonly roomFor: (request: HoldRequest) => Record<'fits' | 'isCrowded', boolean> | undefined;
 }
 
@@ -37,15 +51,18 @@ export function decideSuccessorHold(replacement: Replacement, facts: SuccessorFa
     return room?.fits === true;
   });
   const isRoomless = request === undefined;
-  const isKept = !facts.isVictim && (isRoomless || !isWhole(request));
+  const needsPromise = !facts.isVictim && (isRoomless || !isWhole(request));
   const checked = { ...replacement, lastCheck: { isRoomless, isCrowded } };
-  const promise = isKept ? promiseOf(checked, { ...whole, priority }) : undefined;
+  const promise = needsPromise ? promiseOf(checked, { ...whole, priority }) : undefined;
   const check = { isRoomless, isCrowded, promise };
-  const isVoid = isRoomless || (isEmpty(request.resources) && isEmpty(revocable));
-  return { kind: 'roomChecked', request, check, isEmpty: !facts.live && isVoid } as const;
+  const holdsNothing = isRoomless || (isEmpty(request.resources) && isEmpty(revocable));
+  return { kind: 'roomChecked', request, check, isEmpty: !facts.live && holdsNothing } as const;
 }
 
-/** An evicted Pod may have its successor's number, and has no annotation that tells them apart. */
+/**
+ * A hold ends when its instance has a Pod. An evicted Pod may have its successor's number, and no
+ * annotation tells them apart. So the hold names it in `movedPod`, as a Pod that does not count.
+ */
 export const evictedPodOf = ({ old, cause }: Replacement): Pick<Hold, 'movedPod'> =>
   CAUSES[cause].isEvicted || old.stored ? { movedPod: old.pod.metadata.uid ?? '' } : {};
 
@@ -70,12 +87,15 @@ function requestOf(
   // successor that has grown since then. It also assumes that all victims have ended, so it does
   // not cover a successor that needs victims.
   if (!isPartial && !isLarger && !successor.needsVictims && hasRoom(whole)) {
+    // If the old task is slow to stop, hold only its own room. If it is stuck, hold nothing.
     if (!isPast('extraRoom', replacement, facts)) return whole;
     if (isPast('stuck', replacement, facts)) return undefined;
   }
+  // `presumed`: a new leader has only guessed that the old task existed.
   const isGuess = cause === 'presumed' && !isLarger && !replacement.isForRollout;
   if (whole.tier === 'revocable' || isGuess) return undefined;
   const resources = min(whole.resources, old.resources);
+  // The successor may start in a `predecessor` hold. `keptRoom` only keeps others out.
   const terms =
     hasOtherRank || (isGuest && !keepsQuota(replacement, facts))
       ? { purpose: PURPOSES.keptRoom, role: old.role, tier: old.tier }
@@ -88,7 +108,7 @@ function requestOf(
   return { ...part, resources: NO_RESOURCES };
 }
 
-/** An undo is an update too, although its Pod has the revision of the old one. */
+/** A rollback counts as an update too, although its Pod has the old Pod's revision. */
 const isUpdate = ({ old, cause, isForRollout = false }: Replacement, facts: SuccessorFacts) =>
   old.pod.guest ? facts.hasOtherRevision || isForRollout : !CAUSES[cause].isEvicted;
 
@@ -113,18 +133,23 @@ function quotaFrom(
   return { replaces, inherits: { ...charge, mayPassLimit, wasOverCommitted } };
 }
 
-/** A successor is promised what was checked before Mezzo stopped its old task, or what that task had. */
+/**
+ * Returns the quota to set aside for a successor without a whole hold. There are two reasons: Mezzo
+ * has planned the replacement, or the successor has lost its room but may keep the quota. The
+ * amount is what the update checked before it stopped the old task, or else what that task had.
+ */
 function promiseOf(
   replacement: Replacement,
   whole: Whole & Pick<PromisedStart, 'priority'>,
 ): PromisedStart | undefined {
   const { old, successor, heir, cause, state, lastCheck } = replacement;
+  // `heir` is set if Mezzo has evicted the guest for its own rollout.
   const isPlanned = old.pod.guest
     ? heir !== undefined && state.kind !== 'unusable'
     : cause !== 'failure';
   const hasOldRank = whole.role === old.role && whole.tier === old.tier;
-  const isKept = lastCheck?.isRoomless && hasOldRank && mayKeepOnlyQuota(replacement);
-  if (!(isPlanned || isKept) || whole.victims.some(({ pod }) => isLostWithNode(pod)))
+  const keepsOnlyQuota = lastCheck?.isRoomless && hasOldRank && mayKeepOnlyQuota(replacement);
+  if (!(isPlanned || keepsOnlyQuota) || whole.victims.some(({ pod }) => isLostWithNode(pod)))
     return undefined;
   const checked = successor.needsVictims ? old : successor;
   const resources = heir === undefined ? min(whole.resources, checked.resources) : whole.resources;

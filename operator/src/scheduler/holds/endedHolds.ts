@@ -1,7 +1,11 @@
 /**
- * The record of a preemption is finished when its hold ends. The record of a move has several holds,
- * and stays open for the last one. It marks the others, because their Pods may disappear.
+ * A new leader restores holds from the open preemption records, and must not restore one that has
+ * ended. An ordinary record has one hold, and is closed when that ends. The record of a *move*, which
+ * replaces running tasks on other agents, has a further hold for each of them, and stays open until
+ * the last one ends. So it marks each ended hold with `holdEnded`: the Pod that shows the end may
+ * disappear.
  */
+
 import { equalJson } from '../../../../common/model/hash.ts';
 import type { World } from '../../runtime/world.ts';
 import { recordKey } from '../records/inheritedRecords.ts';

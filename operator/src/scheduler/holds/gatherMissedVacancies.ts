@@ -30,7 +30,11 @@ const podSetOf = ({ metadata, guest }: Pod): string =>
 const isOfService = (pod: Pod): boolean =>
   isReplica(pod) && !pod.guest?.fault && !hasOtherScheduler(pod);
 
-/** Returns the guests that probably ended while no operator ran; see `decideMissedVacancies`. */
+/**
+ * A new leader calls this function. Returns the guests that probably ended since `awayFromMs`,
+ * while no operator ran, so that their room (a *vacancy*) can be held for the gated Pods that
+ * replace them. `decideMissedVacancies` makes the guess.
+ */
 export function gatherMissedVacancies(sources: Sources, awayFromMs: number): readonly OldGuest[] {
   const { pods, podSets } = sources.world;
   const withHolds = new Set(sources.holds.map(({ jobKey }) => jobKey));
@@ -38,10 +42,10 @@ export function gatherMissedVacancies(sources: Sources, awayFromMs: number): rea
     if (sources.successors.vacanciesOf(key).length > 0) withHolds.delete(key);
   // Skip the PodSets in `withHolds`. They are preempting or accumulating, so their status already
   // says where their Pods will run.
-  const needy = pods
+  const gated = pods
     .byIndex('unboundGuest', 'gated')
     .filter((pod) => isOfService(pod) && !withHolds.has(podSetOf(pod)));
-  const byOwner = Map.groupBy(needy, (pod) => ownerKeyOfPod(pod) ?? '');
+  const byOwner = Map.groupBy(gated, (pod) => ownerKeyOfPod(pod) ?? '');
   const services = [...byOwner].map(([owner, waiting]) => {
     const placed = pods
       .byIndex('guestOwner', owner)
@@ -57,10 +61,13 @@ export function gatherMissedVacancies(sources: Sources, awayFromMs: number): rea
       vacancies: sources.successors.vacanciesOfOwner(owner).length,
     };
   });
-  const free = (gathered = sources.allocation.snapshot()) => ({
-    agents: freeAgents(sources),
-    quota: quotaUseOf(gathered.snapshot, quotaLedgerAt(gathered)),
-  });
+  const free = () => {
+    const gathered = sources.allocation.snapshot();
+    return {
+      agents: freeAgents(sources),
+      quota: quotaUseOf(gathered.snapshot, quotaLedgerAt(gathered)),
+    };
+  };
   return decideMissedVacancies(services, free, awayFromMs).map((task) => {
     const { guest, metadata } = task.pod;
     const jobKey = podSetOf(task.pod);

@@ -1,3 +1,9 @@
+/**
+ * When a task of a service stops, Mezzo keeps its room and quota for its successor, and records
+ * that as a `Replacement`. This file reads the facts from which `decideReplacement` and
+ * `decideSuccessorHold` decide whether that goes on, and how much is held.
+ */
+
 import { isPausedFor } from '../../../../common/model/devicePause.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { fits } from '../../../../common/model/resources.ts';
@@ -33,7 +39,7 @@ const demandsByInstance = memoize(
   (pending: readonly Demand[]) => new Map(pending.map((demand) => [demand.task.instance, demand])),
 );
 
-/** Returns what the decisions about one successor read of its workload. */
+/** Returns a cache key: all that the decisions about one successor read of its workload. */
 export function workloadFactsOf(workload: Workload | undefined, { old }: Replacement) {
   if (workload === undefined) return [];
   const { uid, role, tier, priority, isUpdating, pending } = workload;
@@ -46,10 +52,11 @@ export function gatherSuccessorFacts(
   replacement: Replacement,
   { workload, isVictim }: Pick<SuccessorFacts, 'workload' | 'isVictim'>,
 ): SuccessorFacts {
-  const [{ world, clock }, { old }] = [sources, replacement];
+  const { world, clock } = sources;
+  const { old } = replacement;
   const pending = workload && demandsByInstance(workload.pending).get(old.instance);
   const name = pending?.task.podName ?? old.pod.metadata.name;
-  const next = old.pod.guest && world.pods.get({ ...old.pod.metadata, name });
+  const successorPod = old.pod.guest && world.pods.get({ ...old.pod.metadata, name });
   return {
     kind: 'observed',
     monotonicMs: clock.monotonicMs(),
@@ -60,8 +67,10 @@ export function gatherSuccessorFacts(
     isVictim,
     isGangIdle: isGangIdle(world, replacement, workload),
     pool: poolOfAgentOrDefault(world.nodes, old.agent),
-    hasOtherRevision: next !== undefined && revisionOf(next) !== revisionOf(old.pod),
+    hasOtherRevision:
+      successorPod !== undefined && revisionOf(successorPod) !== revisionOf(old.pod),
     roomFor: (request) => roomOnAgent(sources, replacement, request),
+    // `former` asks about a Pod like the old one, which a rollback would bring back.
     isClosedTo: (pod) => {
       const node = world.nodes.get({ name: old.agent });
       // A stored record lacks the rules of the old Pod.
@@ -73,6 +82,7 @@ export function gatherSuccessorFacts(
   };
 }
 
+/** Returns the old task, unless it has ended or counts as ended because its node is down. */
 function liveOldTask({ pods }: World, { old, cause }: Replacement): TaskView | undefined {
   const pod = pods.get(old.pod.metadata);
   if (pod === undefined || pod.metadata.uid !== old.pod.metadata.uid) return undefined;
@@ -84,8 +94,9 @@ function liveOldTask({ pods }: World, { old, cause }: Replacement): TaskView | u
 }
 
 /**
- * A job's gang looks for room as a whole after an eviction. A gang of guests does so after two
- * failures on one of its agents, because its topology domain may have no other room.
+ * True if the gang runs no task, and should give up its old places to look for room as a whole. A
+ * job's gang does so after an eviction. A gang of guests does so after two failures on one of its
+ * agents, because its topology domain may have no other room.
  */
 function isGangIdle(world: World, { jobKey, old, cause }: Replacement, workload?: Workload) {
   const hasCause = old.pod.guest
@@ -96,6 +107,11 @@ function isGangIdle(world: World, { jobKey, old, cause }: Replacement, workload?
   return tasks.every((task) => task.terminal || isLeaving(task));
 }
 
+/**
+ * Says whether the request `fits` on its agent, without the old task and the guests that must give
+ * way. `isCrowded` is true if it does not fit beside all other tasks. Undefined if the agent is
+ * closed.
+ */
 function roomOnAgent(
   { world, allocation, all }: FactSources,
   { old }: Replacement,

@@ -6,8 +6,9 @@ import { gatherRoleTable } from '../../capacity/roleTable.ts';
 import type { World } from '../../runtime/world.ts';
 
 /**
- * Returns the guard that keeps the quota of `quotaRole` for a task on `agent`. If the task's role has
- * quotas only in pools, no task in another pool can take that quota.
+ * A task that preempts may need all the quota that `quotaRole` has left. Its hold then gets a
+ * *guard*: until the task is placed, no task that it could preempt starts within that role. If the
+ * task's role has quotas only in pools, the guard applies only in the pool of `agent`.
  */
 export function guardOf(
   world: Pick<World, 'roles' | 'quotas' | 'nodes'>,
@@ -16,12 +17,12 @@ export function guardOf(
 ): HoldTarget['guard'] {
   if (quotaRole === undefined) return undefined;
   const specs = specsByPath(gatherRoleTable(world).specs);
-  const isEverywhere = pathAndAncestors(role)
+  const isClusterWide = pathAndAncestors(role)
     .flatMap((path) => specs.get(path) ?? [])
     .some(hasClusterQuota);
   return {
     role: quotaRole,
     priority,
-    ...(!isEverywhere && { pool: poolOfAgentOrDefault(world.nodes, agent) }),
+    ...(!isClusterWide && { pool: poolOfAgentOrDefault(world.nodes, agent) }),
   };
 }

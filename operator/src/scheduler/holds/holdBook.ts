@@ -56,7 +56,7 @@ export interface Decided {
 }
 
 interface HoldRules {
-  /** Changes whenever a verdict does, or a stored hold ends. */
+  /** Changes whenever a verdict (a pass's decision about a hold) does, or a stored hold ends. */
   readonly version: number;
   readonly verdictOn: (request: HoldRequest) => Decided;
   readonly figuresOf: (agent: string) => AgentFigures | undefined;
@@ -72,7 +72,12 @@ interface Entry {
   readonly hold: Hold;
 }
 
-/** Collects the requests of all sources in order, and turns each request into a hold. */
+/**
+ * Builds the list of holds. Each source, such as preemptions or updates, adds its requests in order
+ * of precedence, and the book turns each request into a hold. `table` caches the results:
+ * `table.row(key, inputs, derive)` calls `derive` only if the inputs, or the objects that it has
+ * named as `topics`, have changed.
+ */
 export class HoldBook {
   readonly table: HoldTable;
   readonly requests: HoldRequest[] = [];
@@ -161,14 +166,15 @@ function holdOf(
   const state = stateOf(request, verdict);
   const isGrowing = request.purpose.covers === 'growing' && state !== 'usable';
   const resources = subtract(request.resources, sumOf([used, deferred]));
-  // A hold that gives way to other work is promised only the room that it has found.
-  const size = request.purpose.yieldsTo === 'guarantees' ? needs : request.resources;
+  // The quota that is set aside. A hold that yields only to guarantees gets the instance's full size.
+  // Any other gets what it requests, which for a weaker hold is only the room that it has found.
+  const promised = request.purpose.yieldsTo === 'guarantees' ? needs : request.resources;
   const { revocable = NO_RESOURCES } = request;
   return {
     ...target,
     state,
     resources,
-    promise: { resources: size, revocable, replaces: victims.map(taskAllocation) },
+    promise: { resources: promised, revocable, replaces: victims.map(taskAllocation) },
     ...(request.revocable && { revocable: subtract(request.revocable, sumOf(borrowed)) }),
     podSlots: here.length > 0 || isGrowing ? 0 : 1,
   };
@@ -187,7 +193,7 @@ function reservedForOthers(
   const reserved = sumOf(others.map((task) => task.reserved));
   const figures = isEmpty(reserved) ? undefined : figuresOf(agent);
   if (figures === undefined) return reserved;
-  const closedPartOf = (tasks: readonly TaskView[]): Resources =>
+  const unusablePartOf = (tasks: readonly TaskView[]): Resources =>
     sumOf(
       chargeReservations(figures.agent, tasks.map(taskAllocation))
         .flatMap(({ reservedParts }) => reservedParts)
@@ -197,9 +203,10 @@ function reservedForOthers(
   const staying = figures.ledger.tasks.filter((task) =>
     others.every(({ key }) => key !== task.key),
   );
-  return min(reserved, subtract(closedPartOf([...staying, ...others]), closedPartOf(staying)));
+  return min(reserved, subtract(unusablePartOf([...staying, ...others]), unusablePartOf(staying)));
 }
 
+/** Returns the state that a pass has decided, unless the hold is empty or not ready for a start. */
 function stateOf(request: HoldRequest, verdict: HoldState): HoldState {
   const { purpose, resources, needs = resources, victims } = request;
   if (verdict === 'idle' || (purpose.covers === 'part' && isEmpty(resources))) return 'idle';

@@ -17,27 +17,33 @@ interface Row extends Dependencies {
   value?: unknown;
   /** Undefined once the row is outdated. */
   inputs?: readonly unknown[] | undefined;
-  /** The rows that its derivation has asked for. */
+  /** The row's children, by their keys. */
   rows?: Map<unknown, Row> | undefined;
 }
 
 const newRow = (parent?: Row): Row => ({ parent, topics: [], untilMs: 0, untilWallMs: 0 });
 
 /**
- * Keeps each request and each hold as a row, until something changes that it was derived from.
+ * A cache that saves deriving thousands of holds again in each allocation cycle. Each cached value,
+ * such as a request or a hold, is a *row*. A row is derived again if:
+ * - its `inputs` differ from those of the last call of `row`,
+ * - one of its *topics*, such as an agent or a Pod, has changed (`touch`),
+ * - one of its deadlines has passed, or
+ * - it has read a value that changes without an event (`poll`).
  *
- * Rows form a tree: a row that is asked for while another is derived belongs to that one, and
- * outdates it too. So the holds of a workload can be one row, and an update need not visit them while
- * none has changed.
+ * Rows form a tree. A row that is asked for while another is derived becomes its child, and an
+ * outdated child outdates its parents. So one row can stand for all holds of a workload, and an
+ * update need not visit them while none has changed.
  */
 export class HoldTable {
-  /** True before the first `update`, as in a recount. */
+  /** True before the first `update`. Tests use such a table to check the cached one. */
   isNew = true;
   readonly #clock: Clock;
   readonly #root = newRow();
-  /** The row that is being derived, and those of its rows that it has not asked for again. */
-  #open: { readonly row: Row; readonly former?: Row['rows'] } = { row: this.#root };
+  /** The row that is being derived, and its former children that it has not asked for again yet. */
+  #deriving: { readonly row: Row; readonly former?: Row['rows'] } = { row: this.#root };
   readonly #byTopic = new Map<string | undefined, Set<Row>>();
+  /** Each function returns true while the list that `poll` has read is unchanged. */
   #polls: (() => boolean)[] = [];
   /** The clocks, as read once for all rows. */
   #now = { monotonicMs: 0, wallMs: 0 };
@@ -55,7 +61,7 @@ export class HoldTable {
     const { inputs, untilMs, untilWallMs } = this.#root;
     if (Math.min(untilMs, untilWallMs) < Infinity) this.#readClock();
     return (
-      inputs !== undefined && this.#isBefore(this.#root) && this.#polls.every((poll) => poll())
+      inputs !== undefined && this.#isUnexpired(this.#root) && this.#polls.every((poll) => poll())
     );
   }
 
@@ -71,17 +77,18 @@ export class HoldTable {
   poll<List extends readonly unknown[]>(read: () => List): List {
     const list = read();
     this.#polls.push(() => isSameList(list, read()));
-    for (let { row } = this.#open; row.parent; row = row.parent) row.inputs = undefined;
+    for (let { row } = this.#deriving; row.parent; row = row.parent) row.inputs = undefined;
     return list;
   }
 
   /** Returns the value of a row. If it is derived again and is equal, it stays the same object. */
   row<Value>(key: unknown, inputs: readonly unknown[], derive: (on: Dependencies) => Value): Value {
-    const { row: parent, former } = this.#open;
+    const { row: parent, former } = this.#deriving;
     const row = former?.get(key) ?? parent.rows?.get(key) ?? newRow(parent);
     former?.delete(key);
-    (parent.rows ??= new Map()).set(key, row);
-    if (equalJson(row.inputs, inputs) && this.#isBefore(row)) row.inputs = inputs;
+    parent.rows ??= new Map();
+    parent.rows.set(key, row);
+    if (equalJson(row.inputs, inputs) && this.#isUnexpired(row)) row.inputs = inputs;
     else this.#derive(row, inputs, derive);
     parent.untilMs = Math.min(parent.untilMs, row.untilMs);
     parent.untilWallMs = Math.min(parent.untilWallMs, row.untilWallMs);
@@ -95,10 +102,12 @@ export class HoldTable {
   }
 
   #derive(row: Row, inputs: readonly unknown[], derive: (on: Dependencies) => unknown): void {
-    const [outer, former] = [this.#open, row.rows];
+    const outer = this.#deriving;
+    const former = row.rows;
     for (const topic of row.topics) removeFrom(this.#byTopic, topic, row);
     Object.assign(row, { inputs, topics: [], untilMs: Infinity, untilWallMs: Infinity });
-    [this.#open, row.rows] = [{ row, former }, undefined];
+    this.#deriving = { row, former };
+    row.rows = undefined;
     try {
       const value = derive(row);
       if (!equalJson(value, row.value)) row.value = value;
@@ -106,7 +115,7 @@ export class HoldTable {
       row.inputs = undefined;
       throw error;
     } finally {
-      this.#open = outer;
+      this.#deriving = outer;
       for (const unused of former?.values() ?? []) this.#drop(unused);
     }
     for (const topic of row.topics) entryOf(this.#byTopic, topic, () => new Set()).add(row);
@@ -121,7 +130,7 @@ export class HoldTable {
     this.#now = { monotonicMs: this.#clock.monotonicMs(), wallMs: this.#clock.nowMs() };
   }
 
-  #isBefore({ untilMs, untilWallMs }: Row): boolean {
+  #isUnexpired({ untilMs, untilWallMs }: Row): boolean {
     return this.#now.monotonicMs < untilMs && this.#now.wallMs < untilWallMs;
   }
 }

@@ -1,8 +1,8 @@
 /**
- * A hold begins when a source requests it. Whatever its source, it ends for good when its instance
- * gets a task, when its gang cannot start, or when it yields to a task that could preempt or reclaim
- * its own (`gatherYielding`). A larger successor yields only its extra room, if that is enough.
- * A source may withdraw a hold earlier. It is in one of three states:
+ * Keeps the list of all holds. A *source* is a feature that requests holds, such as preemption or
+ * rolling updates. A hold ends for good when its instance gets a task, when its gang cannot start,
+ * or when a task takes its room that could preempt or reclaim the hold's task (`gatherYielding`).
+ * Its source may also withdraw it. Until then, it is in one of three states:
  *
  *              a source requests room
  *                │                  │
@@ -100,6 +100,7 @@ export class Holds {
   /** The `id` of each hold that has ended recently. `endedHolds.ts` stores and restores them. */
   readonly #ended = new BoundedMap<string, { readonly why?: string }>(MAX_ENDED);
   readonly #table: HoldTable;
+  /** Undefined until the first read, which also begins to watch the caches. */
   #lists: Lists | undefined;
   /** Increases with each change of `#ended` or `#verdicts`. */
   #version = 0;
@@ -146,12 +147,13 @@ export class Holds {
     this.#inheritedAtMs = clock.nowMs();
     for (const id of gatherEndedHolds(world, workloads)) this.#ended.set(id, {});
     this.#version += 1;
-    // The sums of a standby lack the Reservations.
+    // A standby has not counted the Reservations yet. Taking a snapshot adds them to its sums.
     if (world.reservations.size > 0) allocation().snapshot();
     successors.inherit();
     this.#doubted = new Set(this.requests().map(waiterKey));
     const awayFromMs = timeOf(formerRenewal);
     if (awayFromMs === undefined) return;
+    // Guests may have ended while no operator ran. Hold their room for their replacements.
     const sources = { holds: this.list(), successors, world, allocation: allocation() };
     for (const old of gatherMissedVacancies(sources, awayFromMs))
       successors.replacements.addGuest(old, { cause: 'presumed', hasLapsed: true });
@@ -173,7 +175,7 @@ export class Holds {
     this.assumed.release(request);
   }
 
-  /** Returns to whom a hold has yielded. The write that records this may have failed. */
+  /** Says which work took an ended hold's room. The write that records it may have failed. */
   whyEnded(id: string): string | undefined {
     return this.#ended.get(id)?.why;
   }
@@ -240,7 +242,7 @@ export class Holds {
     }
   }
 
-  /** If the table is current, returns its lists and the same lists derived from nothing. */
+  /** For tests: returns the cached lists and freshly derived ones, if the cache is current. */
   recount(): readonly [kept: Lists, derived: Lists] | undefined {
     if (!this.#lists || !this.#table.isCurrent) return undefined;
     return [this.#lists, this.#derive(new HoldTable(this.#options.clock))];
@@ -248,19 +250,28 @@ export class Holds {
 
   #read(): Lists {
     if (this.#lists === undefined) this.#watch();
-    if (!this.#table.isCurrent) this.#table.update(() => (this.#lists = this.#derive(this.#table)));
+    if (!this.#table.isCurrent)
+      this.#table.update(() => {
+        this.#lists = this.#derive(this.#table);
+      });
     return this.#lists as Lists;
   }
 
+  /**
+   * Asks all sources for their requests. `table` caches the work. A value that changes without an
+   * event is read through `table.poll`, so that the table can notice a change and derive again.
+   */
   #derive(table: HoldTable): Lists {
     const { world, workloads } = this.#options;
     table.poll(() => [this.#version]);
-    const blocked = new Map<string, readonly unknown[]>();
+    const polledByJob = new Map<string, readonly unknown[]>();
+    // A blocked workload cannot start however much room is free, so its holds end.
     const isBlocked = ({ jobKey, purpose }: HoldRequest): boolean => {
       const read = () => [workloads.get(jobKey)?.isBlocked];
-      // `SuccessorHolds` hears of each change of a workload, so its holds need no poll.
-      const isHeard = purpose.takesOver !== undefined;
-      return (isHeard ? read() : entryOf(blocked, jobKey, () => table.poll(read)))[0] === true;
+      // `SuccessorHolds` is told of each change of a workload, so its holds need no poll.
+      const isOfSuccessor = purpose.takesOver !== undefined;
+      const values = isOfSuccessor ? read() : entryOf(polledByJob, jobKey, () => table.poll(read));
+      return values[0] === true;
     };
     // A framework's task leaves its pending tasks in the same step as it is launched.
     const isAwaited = ({ jobKey, instance }: HoldRequest) =>
@@ -278,6 +289,7 @@ export class Holds {
         if (request.id !== undefined && this.hasEnded(request.id)) return true;
         if (request.framework !== undefined) return !isAwaited(request);
         const isOver = isUsed(world, request) || isBlocked(request);
+        // A `recount` uses a new table, and must change nothing.
         if (isOver && !table.isNew) this.end(request);
         return isOver;
       },
@@ -291,8 +303,10 @@ export class Holds {
     return { holds: reuse(this.#lists?.holds, book.holds), requests, allRequests };
   }
 
+  /** Outdates the cached holds whenever an agent, a quota or a Pod that they depend on changes. */
   #watch(): void {
-    const [{ world, allocation }, table] = [this.#options, this.#table];
+    const { world, allocation } = this.#options;
+    const table = this.#table;
     this.#lists = { holds: [], requests: [], allRequests: [] };
     allocation().watchAgents((agent) => table.touch(agent));
     for (const cache of [world.roles, world.quotas]) cache.track(() => table.touch(QUOTAS));
@@ -314,6 +328,7 @@ export class Holds {
 const hasEnded = (world: World, { key, pod }: TaskView): boolean =>
   unendedTaskOf(world, key, pod.metadata.uid) === undefined;
 
+/** A verdict may defer room that terminating tasks use. Gives the hold what they have freed. */
 function withFreedRoom(world: World, table: HoldTable, verdict: Decided): Decided {
   const { state, deferred, deferredFor = [] } = verdict;
   if (deferred === undefined) return verdict;
@@ -321,6 +336,7 @@ function withFreedRoom(world: World, table: HoldTable, verdict: Decided): Decide
   return { state, deferred: subtract(deferred, resourcesOf(ended)) };
 }
 
+/** Returns the former list if it is equal, because callers cache by the identity of a list. */
 const reuse = <Item>(former: readonly Item[] | undefined, list: readonly Item[]) =>
   former && isSameList(former, list) ? former : list;
 

@@ -1,3 +1,10 @@
+/**
+ * When a task of a service stops, Mezzo keeps its room and quota for its successor, and records
+ * that in memory as a `Replacement`. A new leader rebuilds these records here. It cannot know all
+ * that the former leader did, so where in doubt it assumes that the room or quota went to other
+ * work.
+ */
+
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -16,7 +23,8 @@ import { type OldTask, oldTasksIn } from './storedReplacements.ts';
 
 /** Restores the replacements of a former leader, from Pods and statuses. */
 export function inheritReplacements(replacements: Replacements, sources: ReplacementSources): void {
-  const [{ all }, { world }] = [replacements, sources];
+  const { all } = replacements;
+  const { world } = sources;
   inheritStored(replacements, sources);
   const { old = [], others = [] } = Object.groupBy(world.pods.list(), (pod) =>
     replacements.isOld(pod) ? 'old' : 'others',
@@ -25,7 +33,8 @@ export function inheritReplacements(replacements: Replacements, sources: Replace
   // Read the old Pods first. Each old Pod adds a replacement, and the Pod of its successor must
   // come later to delete that replacement.
   for (const pod of [...old.toSorted(byGeneration), ...others]) replacements.see(pod);
-  for (const entry of all.list()) if (mayBeTaken(world, entry.replacement)) all.delete(entry);
+  for (const entry of all.list())
+    if (mayHaveBeenVictim(world, entry.replacement)) all.delete(entry);
   markLapsed(all, others, world);
   markOverCommitted(all, sources);
 }
@@ -59,7 +68,10 @@ function inheritStored(replacements: Replacements, { world, clock }: Replacement
       replacements.begin({ jobKey, old, successor: old, cause: isCause(cause) ? cause : 'update' });
 }
 
-/** Call this last, because a drained Pod that still exists says more than its record. */
+/**
+ * Restores which instances wait because of a drain. Call it after `inheritReplacements`, because a
+ * drained Pod that still exists says more than its stored record.
+ */
 export function inheritDrained(replacements: Replacements, sources: ReplacementSources): void {
   const uids = sources.world.podSets.list().flatMap(({ status }) => status?.drained ?? []);
   replacements.drainedPods = new Set(uids);
@@ -70,8 +82,14 @@ export function inheritDrained(replacements: Replacements, sources: ReplacementS
   }
 }
 
-/** True if the former leader may have evicted the guest, because it then took Pods of the PodSet. */
-function mayBeTaken({ podSets }: World, { old: { pod, stored }, cause }: Replacement): boolean {
+/**
+ * True if the former leader itself may have evicted the guest, so that its room is not for its
+ * successor: the PodSet is a gang, or records a preemption or a move at about that time or later.
+ */
+function mayHaveBeenVictim(
+  { podSets }: World,
+  { old: { pod, stored }, cause }: Replacement,
+): boolean {
   if (!CAUSES[cause].isEvicted || pod.guest === undefined || stored) return false;
   const { status } = podSets.get({ ...pod.metadata, name: pod.guest.set }) ?? {};
   const { preempted = [], moves = [], gang } = status ?? {};
@@ -80,8 +98,9 @@ function mayBeTaken({ podSets }: World, { old: { pod, stored }, cause }: Replace
 }
 
 /**
- * The former leader may have let a hold expire, so other tasks may have taken an old task's quota.
- * It therefore lapses if any task has started under the same Quota since the old task ended.
+ * Sets `hasLapsed`, which means that the successor no longer inherits the old task's quota. The
+ * former leader may have let the hold expire. So the quota lapses if any task has started under the
+ * same Quota since the old task ended.
  */
 function markLapsed(all: ReplacementTable, pods: Pod[], world: World) {
   const entries = all.list();
@@ -89,7 +108,7 @@ function markLapsed(all: ReplacementTable, pods: Pod[], world: World) {
     .filter(mayHaveTakenQuota(entries))
     .flatMap((pod) => chargedTaskOf(pod) ?? [])
     .filter(({ terminal }) => !terminal);
-  // A guest that has left a vacancy passes on the quota that it took, so its start counts too.
+  // A guest that has started and left again passes the quota to its successor, so it counts too.
   const left = entries.map((each) => each.replacement.old).filter(({ pod }) => pod.guest);
   const starts = [...lastStartsByRole([...live, ...left])];
   for (const entry of entries) {
@@ -104,7 +123,10 @@ function markLapsed(all: ReplacementTable, pods: Pod[], world: World) {
   }
 }
 
-/** The former leader saw a workload's old tasks in the sums together, so ask about them together. */
+/**
+ * Marks the old tasks whose role was above a limit. A workload's old tasks are judged together,
+ * because they all still counted when the former leader judged them.
+ */
 function markOverCommitted(all: ReplacementTable, { allocation }: ReplacementSources): void {
   const kept = all.list().filter(({ replacement }) => !replacement.hasLapsed);
   for (const entries of Map.groupBy(kept, ({ jobKey }) => jobKey).values()) {
@@ -123,9 +145,10 @@ function mayHaveTakenQuota(entries: readonly Entry[]): (pod: Pod) => boolean {
   const byJob = Map.groupBy(entries, ({ jobKey }) => jobKey);
   return (pod) => {
     const { jobKey = '', generation = 0, createdAtMs = 0 } = chargedTaskOf(pod) ?? {};
-    const isSibling = ({ replacement }: Entry): boolean =>
+    const startedAroundItsEnd = ({ replacement }: Entry): boolean =>
       createdAtMs < (endOf(replacement.old) ?? Infinity) + TIME_LIMITS.stepMs;
-    return generation === 0 || pod.guest !== undefined || !byJob.get(jobKey)?.every(isSibling);
+    const isJobSuccessor = generation !== 0 && pod.guest === undefined;
+    return !(isJobSuccessor && byJob.get(jobKey)?.every(startedAroundItsEnd));
   };
 }
 

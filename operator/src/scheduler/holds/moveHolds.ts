@@ -9,7 +9,11 @@ import { pendingGroupOf } from '../workload.ts';
 import type { PlannedRoom } from './assumedHolds.ts';
 import type { HoldRequest, HoldSource } from './holdBook.ts';
 
-/** Holds the new place of each task that moves. `preemptionHolds` holds the room that it leaves. */
+/**
+ * A *move* replaces a running task on another agent, to make room for a waiting instance. This
+ * source holds the room for the replacement, and `preemptionHolds` holds the room that the task
+ * leaves. Each request is cached as a row, until its `inputs` or one of its `topics` change.
+ */
 export const moveHolds = (options: WorkloadSources): HoldSource => ({
   addTo(book) {
     const { world, workloads } = options;
@@ -48,7 +52,8 @@ export function destinationOf(
   movesFor: NonNullable<HoldRequest['movesFor']>,
 ): PlannedRoom {
   const target = { jobKey: move.job, instance: move.instance };
-  const [workload, old] = [workloads.get(move.job), oldTaskOf(world, move)];
+  const workload = workloads.get(move.job);
+  const old = oldTaskOf(world, move);
   const group = pendingGroupOf(workloads, target) ?? (old && workload?.mobilityOf?.(old)?.group);
   const tier = (workload ?? old)?.tier;
   return {
@@ -61,7 +66,8 @@ export function destinationOf(
     victims: [],
     movedPod: move.uid,
     movesFor,
-    // The claims were checked before the move. They may tie the replacement to the old agent for now.
+    // Keep only the constraints that the user wrote. Those from volume and device claims were
+    // checked before the move, and may tie the replacement to the old agent until the task stops.
     group:
       group && withoutRevocable({ ...group, constraints: group.constraints.filter(isWritten) }),
   };

@@ -1,3 +1,10 @@
+/**
+ * When a task of a service stops, Mezzo keeps its room and its quota for its successor. A
+ * `Replacement` is the leader's record of that, from the stop of the *old task* until the successor
+ * has a Pod. `decideReplacement.ts` changes the record, and `decideSuccessorHold.ts` derives the
+ * hold.
+ */
+
 import type { PromisedStart } from '../../capacity/quotaLedger.ts';
 import { inGangService, ownerKindOf } from '../../tasks/ownerKinds.ts';
 import type { Successor } from '../../tasks/successor.ts';
@@ -9,6 +16,12 @@ import type { OldTask } from './storedReplacements.ts';
  * as ended, because no role pays for it.
  */
 // biome-ignore format: one row per cause
+/**
+ * Why the old task left.
+ * - `isEvicted`: something other than its owner took it, and not to make room for Mezzo's work.
+ * - `isDrained`: its node was drained. A successor without room may then reclaim at once.
+ * - `isLost`: its node is down. The task counts as ended, because no role pays for it.
+ */
 export const CAUSES = {
   /** An update or a restart has stopped the task, or a guest has left without an eviction. */
   update:      { isEvicted: false, isDrained: false, isLost: false },
@@ -27,7 +40,14 @@ export const CAUSES = {
 
 export const isCause = (name: string): name is keyof typeof CAUSES => Object.hasOwn(CAUSES, name);
 
-/** `decideReplacement.ts` draws the transitions. The times say when this leader first saw each step. */
+/**
+ * - `stopping`: the old task still runs.
+ * - `vacant`: it has ended, and no successor is pending yet.
+ * - `pending`: the successor waits to start.
+ * - `unusable`: the successor has failed to start in the held room.
+ *
+ * The times say when this leader first saw each step.
+ */
 export type ReplacementState =
   | { readonly kind: 'stopping'; readonly endedMs?: undefined }
   | { readonly kind: 'vacant'; readonly endedMs: number }
@@ -36,6 +56,7 @@ export type ReplacementState =
 
 /** What the search for a successor's hold has found. */
 export interface RoomCheck {
+  /** True if no room could be held. */
   readonly isRoomless: boolean;
   /** True while other tasks are charged for the successor's room. */
   readonly isCrowded: boolean;
@@ -70,6 +91,7 @@ export interface Replacement {
   readonly lastCheck?: RoomCheck;
 }
 
+/** True if the old task is a guest that serves, as opposed to a member of a batch job's gang. */
 export const isOfService = ({ old: { pod } }: Replacement): boolean =>
   (pod.guest !== undefined && !ownerKindOf(pod.guest.owner).succession.isMember) ||
   inGangService(pod) !== undefined;
@@ -81,7 +103,10 @@ export const isOfService = ({ old: { pod } }: Replacement): boolean =>
 export const awaitsNode = ({ cause, lastCheck }: Replacement): boolean =>
   lastCheck?.isRoomless === true && CAUSES[cause].isDrained;
 
-/** True if a guest without room keeps its quota: after a drain, or until its successor has had time to start. */
+/**
+ * True if a successor without room keeps the old task's quota. It does after a drain, and a guest
+ * of a service does until it has failed to start.
+ */
 export const mayKeepOnlyQuota = (replacement: Replacement): boolean =>
   awaitsNode(replacement) ||
   (isOfService(replacement) &&

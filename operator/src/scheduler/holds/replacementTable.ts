@@ -15,7 +15,10 @@ export interface Entry extends Instance {
 
 export const MAX_REPLACEMENTS = 10_000;
 
-/** The replacements by instance, with indexes by workload and owner. All lists are oldest first. */
+/**
+ * A `Replacement` records that a stopped task's room and quota are kept for its successor. This
+ * table has them by instance, with indexes by workload and owner. All lists are oldest first.
+ */
 export class ReplacementTable {
   /** By `holdKey`. Only this class changes it. */
   readonly entries = new Map<string, Entry>();
@@ -50,7 +53,7 @@ export class ReplacementTable {
     this.#onChange(jobKey);
   }
 
-  /** Stores the next state of a replacement, and outdates its row. */
+  /** Stores the next state of a replacement. The new `version` outdates its cached hold. */
   update(entry: Entry, replacement: Replacement): void {
     Object.assign(entry, { replacement, version: entry.version + 1 });
     this.#onChange(entry.jobKey);

@@ -43,13 +43,17 @@ export interface ReplacementSources {
 type Terms = Pick<Replacement, 'cause' | 'heir' | 'hasLeftRoom' | 'hasLapsed'>;
 
 /**
- * Begins and completes replacements, by watching Pods. A replacement begins when an update stops a
- * service's task or another party takes a job's task, or when a guest leaves a vacancy. It is complete when
- * the instance has a live Pod again.
+ * When a task of a service stops, Mezzo keeps its room and quota for its successor. A `Replacement`
+ * records that. This class watches Pods to begin and complete these records. One begins when:
+ * - an update stops a job's task, or the task fails while its role is above a limit,
+ * - another party, such as a drain, takes a job's task, or
+ * - a guest is deleted or evicted, and its owner will replace it. Its room is then a *vacancy*.
+ *
+ * A replacement is complete when the instance has a live Pod again.
  */
 export class Replacements {
   readonly all: ReplacementTable;
-  /** Counts the Pods and the holds of each owner of guests that this leader has taken for other work. */
+  /** For each owner of guests: how many of its Pods and holds this leader gave to other work. */
   readonly taken = new BoundedMap<string, number>(MAX_REPLACEMENTS);
   /** Each instance that a drain has left without room, until it has a Pod again. */
   readonly drained = new BoundedMap<string, true>(MAX_REPLACEMENTS);
@@ -64,7 +68,7 @@ export class Replacements {
     this.#sources = sources;
     // `inheritReplacements` reads the Pods that exist already.
     sources.world.pods.subscribeToChanges((event) => {
-      if (isNews(event)) this.see(event.object, event.kind === 'modified');
+      if (mayBeginOrComplete(event)) this.see(event.object, event.kind === 'modified');
     });
   }
 
@@ -115,6 +119,11 @@ export class Replacements {
     );
   }
 
+  /**
+   * Begins a replacement if the Pod leaves something to a successor, and otherwise completes that
+   * of its instance. `hasJustChanged` is false for a Pod that is first seen, and may have left long
+   * ago.
+   */
   see(pod: Pod, hasJustChanged = false): void {
     const old = chargedTaskOf(pod);
     if (old?.jobKey === undefined) return;
@@ -140,7 +149,10 @@ export class Replacements {
     if (!old.terminal || isSuccessor) this.all.delete(key);
   }
 
-  /** If Mezzo has evicted the guest for its own rollout, the replacement exists already. */
+  /**
+   * Holds a guest's room, unless Mezzo itself has evicted the guest. Such an eviction either served
+   * other work, or served the guest's own rollout, and then the replacement exists already.
+   */
   #seeVacancy(old: TaskView): void {
     const { uid = '' } = old.pod.metadata;
     if (!isTakenGuest(old.pod)) this.addGuest(old, { cause: 'update' });
@@ -152,12 +164,15 @@ export class Replacements {
       this.addGuest(old, evictionOf(old.pod));
   }
 
-  /** A lost task leaves only quota. */
+  /** A task that is lost with its node leaves no room, but may leave quota. */
   #leavesAnything({ pod, role }: TaskView): boolean {
     return !isLostWithNode(pod) || quotasOver(this.#sources.world, role).length > 0;
   }
 
-  /** True for an evicted or lost Pod that has outlived its hold. A drained one still says why its successor waits. */
+  /**
+   * True for an evicted or lost Pod that ended so long ago that its hold would be over. A drained
+   * Pod is never stale, because it still explains why its successor waits.
+   */
   #isStale(pod: Pod): boolean {
     const isTaken = leavesRoom(pod) ? isTakenGuest(pod) : isTakenFromJob(pod);
     if (!isTaken || CAUSES[evictionOf(pod).cause].isDrained) return false;
@@ -169,8 +184,9 @@ export class Replacements {
   }
 
   /**
-   * A larger successor keeps the room of its old task, if that size has room beside the work to
-   * which it yields. The former template can then start again.
+   * Called when other work takes the room of a successor's hold. If the successor is larger than
+   * its old task, and the old size still has room beside that work, the hold shrinks to the old
+   * size. The former template can then start again. Otherwise the caller must end the hold.
    */
   yieldRoom(hold: HoldRequest, hasRoom: (size: Resources) => boolean): 'shrunk' | 'lost' {
     const replacement = this.all.get(hold)?.replacement;
@@ -200,7 +216,8 @@ const isTakenGuest = (pod: Pod): boolean =>
   isEvictedPod(pod) ||
   (isLostWithNode(pod) && !ownerKindOf(pod.guest?.owner).succession.isNumbered);
 
-function isNews(event: CacheEvent<Pod>): boolean {
+/** True if a Pod is new, has been admitted, or begins to leave. */
+function mayBeginOrComplete(event: CacheEvent<Pod>): boolean {
   if (event.kind !== 'modified') return event.kind === 'added';
   const { object, previous } = event;
   if (previous.guest?.isWaiting === true) return !neverRuns(object);
@@ -222,7 +239,10 @@ const hasEnded = (pod: Pod): boolean =>
   pod.metadata.deletionTimestamp === undefined &&
   chargedTaskOf(pod)?.terminal === true;
 
-/** Only a service has updates. */
+/**
+ * True if a service's task has ended by itself, and could not get its quota again as new work. The
+ * quota is then kept, so that an update can retry or roll back.
+ */
 function hasFailedWithoutQuota({ allocation }: ReplacementSources, pod: Pod): boolean {
   const task = hasEnded(pod) ? chargedTaskOf(pod) : undefined;
   if (task === undefined || serviceOf(task) === undefined) return false;

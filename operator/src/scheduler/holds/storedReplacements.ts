@@ -53,27 +53,34 @@ export const revisionOf = ({ metadata }: Pick<OldTask['pod'], 'metadata'>): stri
 export const ownerGroupOf = (old: Pick<OldTask, 'pod' | 'stored'> | undefined) =>
   old?.stored?.ownerGroup ?? (old && controllerOf(old.pod)?.apiVersion.split('/')[0]);
 
-const budgetsBeside = ({ pod }: OldTask, all: readonly DisruptionBudget[]) =>
+const budgetsInNamespaceOf = ({ pod }: OldTask, all: readonly DisruptionBudget[]) =>
   all.filter((each) => each.metadata.namespace === pod.metadata.namespace && isUserBudget(each));
 
 /** Returns the names of an old task's budgets. The record of an earlier release has none. */
 function budgetNamesOf(old: OldTask, all: readonly DisruptionBudget[]): string[] | undefined {
   if (old.stored) return old.stored.budgets;
-  return budgetsBeside(old, all)
+  return budgetsInNamespaceOf(old, all)
     .filter(({ spec }) => selects(spec?.selector, old.pod.metadata.labels ?? {}))
     .map(({ metadata }) => metadata.name)
     .sort()
     .slice(0, MAX_STORED_BUDGETS);
 }
 
-/** True if no preemption could evict a task like this one. What a record omits may protect it. */
+/**
+ * True if no preemption could evict a task like this one: it is not evictable, or a
+ * PodDisruptionBudget forbids it. Where an old record lacks a field, assumes that a StatefulSet's
+ * Pod is not evictable, and that all budgets of the namespace apply.
+ */
 export function isProtected(old: OldTask, all: readonly DisruptionBudget[]): boolean {
   const { guest } = old.pod;
-  if (!(guest?.isEvictable ?? guest?.owner.kind !== 'StatefulSet')) return true;
+  const isEvictable = guest?.isEvictable ?? guest?.owner.kind !== 'StatefulSet';
+  if (!isEvictable) return true;
   const names = budgetNamesOf(old, all);
-  return budgetsBeside(old, all)
-    .filter(({ metadata }) => names?.includes(metadata.name) ?? true)
-    .some(({ status }, at) => at > 0 || !status?.disruptionsAllowed);
+  const budgets = budgetsInNamespaceOf(old, all).filter(
+    ({ metadata }) => names?.includes(metadata.name) ?? true,
+  );
+  // The Eviction API refuses a Pod that has several budgets.
+  return budgets.length > 1 || budgets.some(({ status }) => !status?.disruptionsAllowed);
 }
 
 export const storedSuccessorOf = (
@@ -102,7 +109,11 @@ export const storedSuccessorOf = (
   budgets: budgetNamesOf(old, budgets),
 });
 
-/** Returns the old tasks that a PodSet records. They count as ended since their quota is kept, or else since 0. */
+/**
+ * Returns the old tasks that a PodSet records. Each counts as ended at `quotaKeptSince`. If its
+ * quota is no longer kept, it counts as ended at time 0, so that any start since then may have
+ * taken it.
+ */
 export function oldTasksIn({ metadata, spec, status }: PodSetObject) {
   const { namespace = '', name: set } = metadata;
   const jobKey = podSetKeyOf(namespace, set);

@@ -15,7 +15,11 @@ interface Options {
   readonly allocation: () => Pick<AllocationState, 'launches' | 'unspent'>;
 }
 
-/** Lists the quota of the successors that have no whole hold, and have not been launched. */
+/**
+ * A *promise* is quota that is set aside for a successor whose room is held only in part, or not at
+ * all. `decideSuccessorHold` stores it in the successor's `Replacement`. This class lists the
+ * promises of the successors that have not been launched, and caches them by workload.
+ */
 export class SuccessorPromises {
   readonly #options: Options;
   readonly #table: ReplacementTable;
@@ -49,14 +53,16 @@ export class SuccessorPromises {
     const byJob = Map.groupBy(changed, ({ jobKey }) => jobKey);
     for (const jobKey of this.#outdated) this.#set(jobKey, byJob.get(jobKey) ?? []);
     this.#outdated.clear();
-    return (this.#list ??= [...this.#byJob.values()].flat());
+    this.#list ??= [...this.#byJob.values()].flat();
+    return this.#list;
   }
 
+  /** Returns the promises of these replacements, except those whose instance has a task by now. */
   derive(replacements: readonly Replacement[]): readonly (PromisedStart & HoldTarget)[] {
     const promises = replacements.flatMap((each) => {
       const promise = each.lastCheck?.promise;
       if (promise === undefined) return [];
-      // A vacancy may have gone to another PodSet or number since its promise was made.
+      // A guest's replacement may have passed to another PodSet or number since the promise was made.
       const target = { jobKey: each.jobKey, instance: each.old.instance, ...evictedPodOf(each) };
       return { ...promise, ...target, purpose: PURPOSES.successor };
     });
@@ -71,7 +77,8 @@ export class SuccessorPromises {
   }
 
   #notePods(pods: Iterable<Pod | undefined>): void {
-    for (const pod of this.#table.entries.size === 0 ? [] : pods) {
+    if (this.#table.entries.size === 0) return;
+    for (const pod of pods) {
       const jobKey = pod && jobOfPod(pod)?.key;
       if (jobKey !== undefined) this.outdate(jobKey);
     }

@@ -6,8 +6,9 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import type { HoldRequest } from './holdBook.ts';
 
 /**
- * True if a placed guest no longer fits beside the successors and the staying Pods of its node. A Pod
- * outside Mezzo has then taken the free room that the guest was given.
+ * True if a guest that is placed but not bound would take room that is held for a successor. That
+ * happens if a Pod outside Mezzo has taken the free room that the guest was given. The guest then
+ * no longer fits beside the successors and the staying Pods of its node, and must give way.
  */
 export function takesKeptRoom(
   { nodes, pods }: Pick<World, 'nodes' | 'pods'>,

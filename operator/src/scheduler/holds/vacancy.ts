@@ -8,7 +8,9 @@ import type { Entry, Instance } from './replacementTable.ts';
  * them.
  */
 export interface Vacancy extends Instance, Pick<Replacement, 'old' | 'heir' | 'isForRollout'> {
+  /** True if the room could not be held, so that at most the quota is kept. */
   readonly isRoomless?: boolean;
+  /** True if the new Pod has failed to start in the room. */
   readonly isUnusable?: boolean;
   readonly isDrained?: boolean;
 }
@@ -16,6 +18,7 @@ export interface Vacancy extends Instance, Pick<Replacement, 'old' | 'heir' | 'i
 export function vacancyOf({ jobKey, instance, replacement }: Entry): Vacancy {
   const { old, heir, cause, state, lastCheck, isForRollout = false } = replacement;
   const isRoomless = lastCheck?.isRoomless ?? false;
-  const [isUnusable, { isDrained }] = [state.kind === 'unusable', CAUSES[cause]];
+  const isUnusable = state.kind === 'unusable';
+  const { isDrained } = CAUSES[cause];
   return { jobKey, instance, old, heir, isForRollout, isRoomless, isUnusable, isDrained };
 }
