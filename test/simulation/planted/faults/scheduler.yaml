@@ -53,8 +53,8 @@
 - name: gangIgnoresItsHolds
   bug: the holds of a gang never become usable
   file: scheduler/passes/enterHolds.ts
-  text: open.length < places.length
-  replacement: open.length < 0
+  text: lacking.length < places.length
+  replacement: lacking.length < 0
   scenario: wakes
   seed: 22
 

@@ -26,12 +26,13 @@ export interface JudgedPlace {
    * member of a gang that has started.
    */
   readonly isIdle?: boolean;
-  /** The instance in the forecast, unless the place is in `JudgedAccumulation.open`. */
+  /** The instance in the forecast, unless the place is in `JudgedAccumulation.lacking`. */
   readonly placed?: Placed;
   /** The offers that still have a part of the room. */
   readonly rescind?: readonly OfferId[];
 }
 
+/** A large task or a gang for which Mezzo holds room as other tasks end. */
 export interface JudgedAccumulation extends Omit<Accumulation, 'places'> {
   /** What the first instance needs. If no instance is pending, `status.gathering` gives the size. */
   readonly group: TaskGroup;
@@ -39,16 +40,16 @@ export interface JudgedAccumulation extends Omit<Accumulation, 'places'> {
   /** The pool of the first place. */
   readonly pool: string;
   /**
-   * The places where the instance cannot start yet: those that are `short` or `isIdle`. The members
-   * of a gang start only together. So until a gang has started, one `short` place puts all its
-   * places in this list.
+   * The places that lack room (`short`) or a Pod (`isIdle`), so that the instance cannot start yet.
+   * The members of a gang start only together. So until a gang has started, one `short` place puts
+   * all its places in this list.
    */
-  readonly open: readonly JudgedPlace[];
+  readonly lacking: readonly JudgedPlace[];
 }
 
 /**
  * Adds accumulated room to the forecast of a pass. An instance with enough room counts as a running
- * task. The room of the other instances (`JudgedAccumulation.open`) appears free, except during a
+ * task. The room of the other instances (`JudgedAccumulation.lacking`) appears free, except during a
  * call of `beside`. If that room appeared occupied, two accumulating workloads could block each
  * other.
  */
@@ -75,14 +76,15 @@ export class AccumulatedPlaces {
 
   /**
    * Marks the room that these workloads are still accumulating as occupied, calls `decide`, and
-   * removes the marks. So `decide` cannot give that room to other work. For a burst, that includes the room
-   * that victims would leave. `held` is the room that has been accumulated so far.
+   * removes the marks. So `decide` cannot give that room to other work. `held` is the room that has
+   * been accumulated so far. A workload with a burst (a permitted excess over its role's share)
+   * occupies its full size, so that it also gets the room that victims would leave.
    */
   beside<T>(accumulations: readonly JudgedAccumulation[], decide: (held: Resources) => T): T {
     const forecast = this.#forecast;
     const held: Resources[] = [];
-    const placed = accumulations.flatMap(({ group: first, open }) =>
-      open.flatMap(({ hold, group = first }) => {
+    const placed = accumulations.flatMap(({ group: first, lacking }) =>
+      lacking.flatMap(({ hold, group = first }) => {
         const agent = forecast.agents.get(hold.agent);
         if (agent === undefined) return [];
         const free = min(hold.resources, forecast.hostFor(agent, group).resources);
@@ -100,7 +102,7 @@ export class AccumulatedPlaces {
   /** Returns the offers that would keep some members of a gang from starting with the others. */
   offersInTheWay(): readonly OfferId[] {
     const starting = this.accumulations.filter(
-      ({ group, open, places }) => group.gang && open.length < places.length,
+      ({ group, lacking, places }) => group.gang && lacking.length < places.length,
     );
     return [
       ...new Set(starting.flatMap(({ places }) => places.flatMap(({ rescind = [] }) => rescind))),
@@ -110,8 +112,9 @@ export class AccumulatedPlaces {
   /** Returns the holds of the `isIdle` places on these agents whose room this pass has given away. */
   takenOn(agents: ReadonlySet<AgentId>): readonly HoldRequest[] {
     const forecast = this.#forecast;
-    const [placed, taken]: [Placed[], HoldRequest[]] = [[], []];
-    for (const { hold, group, isIdle } of this.accumulations.flatMap(({ open }) => open)) {
+    const placed: Placed[] = [];
+    const taken: HoldRequest[] = [];
+    for (const { hold, group, isIdle } of this.accumulations.flatMap(({ lacking }) => lacking)) {
       const agent = forecast.agents.get(hold.agent);
       if (!isIdle || !group || !agent || !agents.has(agent.id)) continue;
       if (fits(group.resources, forecast.hostFor(agent, group).resources))
@@ -122,6 +125,7 @@ export class AccumulatedPlaces {
     return taken;
   }
 
+  /** Finds the state of each place, and leaves the instances that can start in the forecast. */
   #judge(accumulation: Accumulation, fallbackGroup: TaskGroup): JudgedAccumulation {
     const { workload, places: holds } = accumulation;
     const forecast = this.#forecast;
@@ -138,16 +142,20 @@ export class AccumulatedPlaces {
     const expected = new Set(
       workload.pending.flatMap(({ task }) => (task.isExpected ? task.instance : [])),
     );
-    const [placed, idle]: [Placed[], Placed[]] = [[], []];
+    const placed: Placed[] = [];
+    const idle: Placed[] = [];
     const places = holds.map(
       (hold): JudgedPlace => ({ hold, group: groups.get(hold.instance), state: 'short' }),
     );
+    // `Handovers` keeps room that passes from a terminating task to a hold from being charged twice.
+    // Work on a copy, because the places of a gang count only if all of them have room.
     const handovers = this.#handovers.copy();
     inRounds(
       { ...fallbackGroup, ...(workload.gang && { gang: workload.gang }) },
       [...holds.entries()],
       ([at, hold]) => {
-        const [group, agent] = [groups.get(hold.instance), forecast.agents.get(hold.agent)];
+        const group = groups.get(hold.instance);
+        const agent = forecast.agents.get(hold.agent);
         if (!group || !agent) return false;
         const code = obstacleOn(forecast, group, agent)?.veto.code;
         if (code !== undefined && !(isHalfStarted && code === 'HeldForGuarantee')) return false;
@@ -157,7 +165,8 @@ export class AccumulatedPlaces {
         const isIdle = hasStarted && expected.has(hold.instance);
         const task = forecast.place(group, agent);
         handovers.add(task, []);
-        (isIdle ? idle : placed).push(task);
+        if (isIdle) idle.push(task);
+        else placed.push(task);
         places[at] = {
           hold,
           group,
@@ -177,11 +186,11 @@ export class AccumulatedPlaces {
     const { name: pool } = poolOf(holds[0] && forecast.agents.get(holds[0].agent));
     const short = places.filter(({ state, isIdle }) => state === 'short' || isIdle);
     const isForming = group.gang !== undefined && !hasStarted;
-    const isEntered = !isForming || short.length === 0;
+    const staysInForecast = !isForming || short.length === 0;
     for (const task of placed)
-      if (isEntered) this.#handovers.add(task, []);
+      if (staysInForecast) this.#handovers.add(task, []);
       else forecast.unplace(task);
-    return { ...accumulation, group, pool, places, open: isEntered ? short : places };
+    return { ...accumulation, group, pool, places, lacking: staysInForecast ? short : places };
   }
 }
 

@@ -1,14 +1,12 @@
 import { describeWait } from '../../../../../common/explain/waits/describeWait.ts';
 import { equalJson } from '../../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../../common/model/ids.ts';
-import { lazy } from '../../../../../common/model/memo.ts';
 import { min, sumOf } from '../../../../../common/model/resources.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
 import { formatResources } from '../../../../../common/schema/quantity.ts';
 import { compareTimes } from '../../../placement/accumulation/decidePlaces.ts';
 import { isOvertaken } from '../../../placement/accumulation/rules.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
-import { needsReclaim } from '../../../sharing/rank.ts';
 import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
 import { RECHECK_MS } from '../../../tasks/dryRunTimes.ts';
 import { isOfFramework } from '../../../tasks/jobOfPod.ts';
@@ -33,8 +31,9 @@ import {
   shortlistAgents,
 } from './choosePlaces.ts';
 import { PROGRESS_MS } from './decideReview.ts';
+import { gatherOutlook } from './gatherOutlook.ts';
 import { reviewAccumulation } from './reviewAccumulation.ts';
-import { endsIn, type Outlook } from './runTimes.ts';
+import type { Outlook } from './runTimes.ts';
 
 /** How long a workload avoids the agents on which its accumulated room did not grow. */
 const AVOID_MS = 300_000;
@@ -47,19 +46,21 @@ const RETRY_MS = 5_000;
  * unchanged. `VersionWatch` misses some changes, such as a new time limit of a job.
  */
 const REST_RETRY_MS = 300_000;
-/**
- * Only this many waiting groups of each role are asked whether they would reclaim an accumulating
- * workload.
- */
-const RECLAIMERS_PER_ROLE = 4;
 
+/** A write to the status of an accumulating workload. */
 interface Change {
   readonly workload: Workload;
   readonly records: Partial<PreemptionRecords>;
+  /** The gang members whose preemptions must be abandoned, because the gang no longer lies together. */
   readonly scattered: JudgedAccumulation['superseded'];
 }
 
-type Search = PlacesRequest & Partial<BurstOffer> & { readonly isStarving: boolean };
+/** One way to look for agents: in one pool, and with or without a burst. */
+type Search = PlacesRequest &
+  Partial<BurstOffer> & {
+    /** True if smaller tasks keep starting ahead of the group. */
+    readonly isStarving: boolean;
+  };
 
 /**
  * Accumulates room for large tasks and gangs. Without accumulation, small tasks would take each bit
@@ -69,10 +70,11 @@ type Search = PlacesRequest & Partial<BurstOffer> & { readonly isStarving: boole
  *    qualifies for each pool in which it is first in line, or in which smaller tasks start ahead of
  *    it.
  * 2. `choosePlaces` picks the agents on which ending tasks will free enough room soonest. They are
- *    stored in the workload's `status.gathering`. The workload is now a *accumulating workload*.
+ *    stored in the workload's `status.gathering`.
  * 3. Each instance gets a hold on its agent. The hold grows as tasks end, up to the instance's
  *    size. Other work may use that room only for the reasons in `mayUseAccumulated`.
- *    Work that is larger than its role's share needs a burst to keep fair shares out (`Bursts`).
+ *    Work that is larger than its role's fair share also needs a *burst*: a limited time in which
+ *    other roles do not reclaim the excess (`Bursts`).
  * 4. Later passes check the holds (`review`). A hold becomes usable once its instance passes all
  *    checks there. The holds of a gang become usable together.
  * 5. Accumulation ends when the instances have started or their room can no longer come. If the
@@ -88,8 +90,8 @@ export class AccumulationPasses {
   /** When each waiting workload last searched for agents, and the cluster version at that time. */
   #searches = new Map<string, { readonly version: number; readonly atMs: number }>();
   readonly #avoided = new Map<string, { agents: ReadonlySet<AgentId>; untilMs: number }>();
-  /** The cluster version and the number of waiting groups when `NextInLine` got its lineups. */
-  #linedUp = '';
+  /** The cluster version and the number of waiting groups when `NextInLine` was last updated. */
+  #lastLineUp = '';
   #admissionDueMs = 0;
 
   constructor(tools: PlanTools, bursts: Bursts) {
@@ -102,27 +104,12 @@ export class AccumulationPasses {
    * Errors: the first failed write, after all other writes were tried.
    */
   async review(pass: Pass): Promise<boolean> {
-    const { holds, scheduler, workloads, recorder, openPlans } = this.#tools;
-    const [state, outlook] = [pass.state(), this.#outlook(pass)];
-    const { nowMs } = outlook;
-    const changes = state.accumulated.accumulations.flatMap((accumulation): Change | [] => {
-      const { workload, record, places } = accumulation;
-      if (openPlans.has(workload.key)) return [];
-      if (workload.isPendingKnown === false && nowMs < parseTime(record.until)) return [];
-      const isRefused = record.phase === 'Gathering' && scheduler.rejectionOf(workload.key);
-      const bursting = isRefused ? undefined : this.#withNewBurst(state, accumulation, outlook);
-      if (bursting) return { workload, records: bursting, scattered: [] };
-      const review = isRefused ? undefined : reviewAccumulation(state, accumulation, outlook);
-      const gathering = review?.kind === 'keep' ? review.record : undefined;
-      if (review?.kind === 'move') {
-        const agents = new Set(places.map(({ hold }) => hold.agent));
-        this.#avoided.set(workload.key, { agents, untilMs: nowMs + AVOID_MS });
-        const note = `the reserved capacity has not grown for ${PROGRESS_MS / 60_000} minutes and is released; other nodes are tried`;
-        recorder.event(workload.object, 'Warning', 'GatheringMoved', note);
-      }
-      const scattered = review?.kind === 'scattered' ? accumulation.superseded : [];
-      return equalJson(gathering, record) ? [] : { workload, records: { gathering }, scattered };
-    });
+    const { holds, workloads } = this.#tools;
+    const state = pass.state();
+    const outlook = gatherOutlook(this.#tools, pass);
+    const changes = state.accumulated.accumulations.flatMap(
+      (accumulation) => this.#reviewOne(state, accumulation, outlook) ?? [],
+    );
     const saving = tryEach(changes, async ({ workload, records, scattered }) => {
       const why = 'cannot start, because the places of its gang have left their pool or domain';
       const causes = new Map(scattered.map(({ instance }) => [instance, { why }]));
@@ -137,8 +124,39 @@ export class AccumulationPasses {
     return changes.length === 0 && !hasAsked;
   }
 
+  /** Returns the write that an accumulation needs, if any. Notes the agents that it gives up. */
+  #reviewOne(
+    state: GatheredState,
+    accumulation: JudgedAccumulation,
+    outlook: Outlook,
+  ): Change | undefined {
+    const { scheduler, recorder, openPlans } = this.#tools;
+    const { workload, record, places } = accumulation;
+    const { nowMs } = outlook;
+    if (openPlans.has(workload.key)) return undefined;
+    if (workload.isPendingKnown === false && nowMs < parseTime(record.until)) return undefined;
+    // The accumulation ends if the API server would refuse the Pods.
+    if (record.phase === 'Gathering' && scheduler.rejectionOf(workload.key))
+      return { workload, records: { gathering: undefined }, scattered: [] };
+    const bursting = this.#withNewBurst(state, accumulation, outlook);
+    if (bursting) return { workload, records: bursting, scattered: [] };
+    const review = reviewAccumulation(state, accumulation, outlook);
+    if (review.kind === 'move') {
+      const agents = new Set(places.map(({ hold }) => hold.agent));
+      this.#avoided.set(workload.key, { agents, untilMs: nowMs + AVOID_MS });
+      const note = `the reserved capacity has not grown for ${PROGRESS_MS / 60_000} minutes and is released; other nodes are tried`;
+      recorder.event(workload.object, 'Warning', 'GatheringMoved', note);
+    }
+    const gathering = review.kind === 'keep' ? review.record : undefined;
+    const scattered = review.kind === 'scattered' ? accumulation.superseded : [];
+    return equalJson(gathering, record)
+      ? undefined
+      : { workload, records: { gathering }, scattered };
+  }
+
   /**
-   * Work keeps the room that it has accumulated, if its role's share shrinks and a burst is due.
+   * A role's share may shrink while its work accumulates. If the work can then have a burst, returns
+   * the records with which it keeps its room.
    */
   #withNewBurst(state: GatheredState, accumulation: JudgedAccumulation, outlook: Outlook) {
     const { workload, record, group, pool } = accumulation;
@@ -174,45 +192,26 @@ export class AccumulationPasses {
   }
 
   /**
-   * Work that waits only for a moment is no reclaimer, or it would end each accumulation. A new
-   * leader cannot see how long a framework has waited, and takes it to have waited long enough.
+   * Begins to accumulate room for at most one group, and updates `NextInLine`. That class holds
+   * younger jobs back from the start of one accumulating workload until the next in line has searched.
+   * `version` increases when the cluster changes.
    */
-  #outlook(pass: Pass): Outlook {
-    const { clock, workloads, shares } = this.#tools;
-    const nowMs = clock.nowMs();
-    const mayReclaim = ({ tasks: [{ group, sinceMs }], tasks, stopsNothing }: Contender) =>
-      !stopsNothing &&
-      needsReclaim(group) &&
-      (nowMs - sinceMs >= ACCUMULATE_AFTER_MS ||
-        workloads.get(group.jobKey)?.framework?.mayHaveWaitedBefore(sinceMs)) &&
-      shares.runnable(group, tasks.length, () => false) > 0;
-    const groups = lazy(() => {
-      const waiting = pass.contenders().filter(mayReclaim);
-      const byRole = Map.groupBy(waiting, ({ tasks }) => tasks[0].group.role).values();
-      const asked = [...byRole].flatMap((ofRole) => ofRole.slice(0, RECLAIMERS_PER_ROLE));
-      return asked.map(({ tasks }) => tasks[0].group);
-    });
-    const canRun: Outlook['reclaimers']['canRun'] = (group, stay) =>
-      shares.runnable(group, group.gang?.minCount ?? 1, stay) > 0;
-    return { nowMs, endOf: endsIn(workloads, nowMs), reclaimers: { groups, canRun } };
-  }
-
-  /** Begins to accumulate room for at most one group, and updates `NextInLine`. */
   async begin(pass: Pass, version: number): Promise<void> {
     const { scheduler, holds } = this.#tools;
-    const due = scheduler.nextInLine.due();
-    for (const { waiting } of due) this.#searches.delete(waiting[0]?.group.jobKey ?? '');
+    const lineups = scheduler.nextInLine.due();
+    // The first workload of each such line searches at once, however recently it has searched.
+    for (const { waiting } of lineups) this.#searches.delete(waiting[0]?.group.jobKey ?? '');
     // The accumulating workload may have started during this pass.
-    if (due.length > 0) pass.refresh();
-    const unserved = await this.#search(pass, version);
-    for (const { accumulating, waiting } of due)
-      if (!unserved.some(({ tasks }) => tasks[0].group.jobKey === waiting[0]?.group.jobKey))
+    if (lineups.length > 0) pass.refresh();
+    const unsearched = await this.#search(pass, version);
+    for (const { accumulating, waiting } of lineups)
+      if (!unsearched.some(({ tasks }) => tasks[0].group.jobKey === waiting[0]?.group.jobKey))
         scheduler.nextInLine.end(accumulating);
     const seen = `${version} ${pass.contenders().length}`;
     if (holds.accumulated.isEmpty) scheduler.nextInLine.set([]);
-    else if (seen !== this.#linedUp)
+    else if (seen !== this.#lastLineUp)
       scheduler.nextInLine.set(new AccumulationQueues(pass, this.#tools).lineups());
-    this.#linedUp = seen;
+    this.#lastLineUp = seen;
   }
 
   /**
@@ -226,9 +225,10 @@ export class AccumulationPasses {
     if (due.length === 0) return [];
     const queues = new AccumulationQueues(pass, this.#tools);
     const maxVisits = pass.visits + MAX_VISITS;
-    const outlook = this.#outlook(pass);
+    const outlook = gatherOutlook(this.#tools, pass);
     const { nowMs, endOf } = outlook;
-    // Whether a task ends may depend on its PodSet or framework, which can change while it does not.
+    // `FixedTasks` finds the groups that never-ending tasks keep out. The time limit of a guest or a
+    // framework's task can change while the task does not, so such a task never counts as fixed.
     const fixed = new FixedTasks(
       index,
       (task) =>
@@ -277,18 +277,20 @@ export class AccumulationPasses {
         ...outlook,
         isStarving,
       };
-      const isDue = isStarving || queues.isFirst(group, pool);
+      const hasTurn = isStarving || queues.isFirst(group, pool);
       const { bursts } = this.#tools;
-      const mayBurst = isDue || bursts.within(pool, group.role).length > 0;
-      const offer = mayBurst && state.forecast.shares && bursts.offer(group, pool, outlook);
-      const bursting = offer && (isDue || offer.follows) ? [{ ...search, ...offer }] : [];
-      return isDue ? [...bursting, search] : bursting;
+      // Work that takes over the room of its role's present burst needs no turn.
+      const mayBurst = hasTurn || bursts.within(pool, group.role).length > 0;
+      const offer =
+        mayBurst && state.forecast.shares ? bursts.offer(group, pool, outlook) : undefined;
+      const withBurst = offer && (hasTurn || offer.follows) ? [{ ...search, ...offer }] : [];
+      return hasTurn ? [...withBurst, search] : withBurst;
     });
   }
 
   /**
-   * Accumulates in the pool that has room soonest, or the first of equals. Returns false if none
-   * suits.
+   * Runs the searches, and stores the best result: one that displaces no other workload, and then
+   * the one whose room is free soonest. Returns false if no search finds suitable agents.
    */
   async #tryToAccumulate(
     pass: Pass,
@@ -420,7 +422,7 @@ export class AccumulationPasses {
  * - If that time is unknown, only a starving job accumulates.
  * - If that time is known, any job accumulates, and its status can then show a start time.
  * - Exception: a job that also waits for quota must be starving and get room within `PROGRESS_MS`.
- * - Work that follows a burst always accumulates, because it leaves no room idle.
+ * - Work that takes over the room of a burst (`follows`) always accumulates: it leaves none idle.
  */
 function isWorthIt(
   { freeAtMs, awaitsQuota }: Choice,

@@ -18,8 +18,9 @@ export type Scope = string | undefined;
 const MAX_LINEUP = 64;
 
 /**
- * The order in which the waiting groups of one pass may accumulate room. Each pool has its own
- * queue.
+ * Mezzo holds room for a large task as other tasks end, but only for a few workloads at a time.
+ * This class gives the order in which the waiting groups of one pass may *accumulate* room in that
+ * way. Each pool has its own queue.
  */
 export class AccumulationQueues {
   /** The first task of each waiting group. */
@@ -68,11 +69,13 @@ export class AccumulationQueues {
   }
 
   /**
-   * Returns a lineup for the oldest accumulating workload of each pool that runs no task and has a
-   * start time.
+   * Returns one `Lineup` for each pool: the workload that accumulates there, and those that wait
+   * behind it. `NextInLine` uses it to keep younger jobs from overtaking them. The accumulating
+   * workload is the pool's oldest that has an expected start time and runs no task.
    */
   lineups(): readonly Lineup[] {
-    const [{ accumulated, forecast, order }, shares] = [this.#pass.state(), this.#shares];
+    const { accumulated, forecast, order } = this.#pass.state();
+    const shares = this.#shares;
     const users = this.#users;
     const timed = accumulated.accumulations.filter(
       ({ record, workload }) =>
@@ -107,15 +110,19 @@ export class AccumulationQueues {
       byAccumulationOrder(state, pool, this.#users),
     )) {
       const [task] = contender.tasks;
-      // A framework is no job that has yet to start. It accumulates room only if it is overtaken.
+      // A framework's task (`offer`) is not queued. It accumulates only if smaller tasks overtake it.
       if (task.group.offer || !mayUse(contender)) continue;
-      if (++count > MAX_LINEUP || state.forecast.stayingOf(task.group.jobUid).length > 0) return;
+      count += 1;
+      if (count > MAX_LINEUP || state.forecast.stayingOf(task.group.jobUid).length > 0) return;
       yield task;
     }
   }
 }
 
-/** Orders by tier, then the groups that are served first, then by the share of the role, then by priority, essential tasks, user and waiting time. */
+/**
+ * Orders by tier, then by `isServedFirst`, then by the share of the role. Roles with equal shares
+ * go by waiting time. Within a role, the order is by rank, then by user, then by urgency.
+ */
 function byAccumulationOrder({ order, forecast }: GatheredState, pool: Scope, users: UserShares) {
   const rankOf = memoize((group: TaskGroup) => forecast.rankOf(group));
   return ({ tasks: [left] }: Contender, { tasks: [right] }: Contender): number =>

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { BoundedMap } from '../../../../../common/model/boundedMap.ts';
 import { LeaderNote, type NoteTools } from '../../../runtime/leaderNote.ts';
-import { type BurstHistory, NO_HISTORY } from './decideBurstStep.ts';
+import { type BurstHistory, NO_HISTORY } from './decideBurstHistory.ts';
 
 const MAX_REMEMBERED = 10_000;
 /** Keeps the note far below the size of a ConfigMap. */
@@ -16,13 +16,15 @@ const Pause = z.object({
 });
 
 /**
- * The histories by pool and by the highest branch whose share a burst exceeds. A pause outlasts
- * `status.burst`, and even the workload, so it is saved for the next leader.
+ * A role that has had a *burst*, a time in which it may exceed its fair share, must pause before
+ * its next one. This class keeps the history from which that pause follows, for each pool and
+ * *branch*. A branch is a role with its sub-roles, and `path` names the highest one whose share the
+ * burst exceeds. A pause outlasts the workload, so it is saved in a ConfigMap for the next leader.
  */
 export class BurstHistories {
   readonly #histories = new BoundedMap<string, BurstHistory>(MAX_REMEMBERED);
   readonly #note: LeaderNote<z.infer<typeof Pause>>;
-  /** The branches that have had a burst since the last `save`, and before it. */
+  /** The branches that have a burst in this pass, and those that had one in the pass before. */
   #present = new Set<string>();
   #former = new Set<string>();
 
@@ -46,12 +48,15 @@ export class BurstHistories {
   }
 
   /**
-   * Saves the pauses if a burst takes a step, or has gone with its workload. In between, each pass
-   * moves the pause of a present burst, but a new leader computes that from the burst's record.
+   * Ends a pass. Saves the pauses if a burst changes its record (`hasStep`), or has gone with its
+   * workload. The pause also grows while a burst lasts, but that needs no write: a new leader
+   * computes it from the burst's record.
    */
   async save(hasStep: boolean, nowMs: number): Promise<void> {
-    const [present, former] = [this.#present, this.#former];
-    [this.#present, this.#former] = [new Set(), present];
+    const present = this.#present;
+    const former = this.#former;
+    this.#present = new Set();
+    this.#former = present;
     const hasGone = [...former].some((branch) => !present.has(branch));
     if (!hasStep && !hasGone && this.#note.isSaved) return;
     const pauses = [...this.#histories]

@@ -1,3 +1,15 @@
+/**
+ * A gang of 48 GPUs could never keep running in a role whose fair share is 32. So a role that has
+ * lately used little gets a *burst*: a limited time in which one workload may exceed the share. The
+ * workload first accumulates room as other tasks end, and then runs. A burst evicts nothing.
+ *
+ * - A burst *holds against* the roles that were *ahead*, which had lately used more. They cannot
+ *   reclaim its room. Any other role can, and that ends the burst.
+ * - A *branch* is a role with its sub-roles. It has one burst at a time in each pool, and then
+ *   pauses.
+ * - If the work ends early, other work of the role may use the *remainder* of the burst's time.
+ */
+
 import { BoundedMap } from '../../../../../common/model/boundedMap.ts';
 import { minimumSizeOf } from '../../../../../common/model/gang.ts';
 import { agentId } from '../../../../../common/model/ids.ts';
@@ -35,15 +47,14 @@ import { ACCUMULATE_AFTER_MS } from '../../queue/nextInLine.ts';
 import { frameworkKeyOf, type Workload } from '../../workload.ts';
 import type { PlanTools } from '../planTools.ts';
 import { BurstHistories } from './burstHistories.ts';
+import { describePause, withBurst } from './decideBurstHistory.ts';
 import {
   type BurstStep,
   type BurstWork,
   decideBurstStep,
-  describePause,
   describeTaker,
   type StepFacts,
   startBurst,
-  withBurst,
 } from './decideBurstStep.ts';
 import { endsIn, type Outlook } from './runTimes.ts';
 
@@ -55,40 +66,41 @@ const AWAITS_ENDS =
 
 /** What the status of a workload with a burst does not say. */
 interface Memory {
-  /** The branch whose share it exceeds. Evicted work has no demand for a moment, and so exceeds none. */
+  /**
+   * The branch whose share the burst exceeds. It is remembered, because evicted work has no demand
+   * for a moment, and then seems to exceed no share.
+   */
   path?: string | undefined;
-  /** The last group whose plan evicts the work. */
+  /** The last waiting group that has planned to evict the burst's tasks. */
   evictor?: TaskGroup | undefined;
   /**
-   * The roles that have taken its room. Its next bursts hold against them, or a role with one short
-   * task in each hour would keep a gang of two hours from ever finishing.
+   * The roles that have taken the room of the workload's bursts. Its next bursts hold against them.
+   * Otherwise a role with one short task in each hour would keep a two-hour gang from finishing.
    */
   takers?: readonly string[];
 }
 
-/**
- * A burst that is due. It either accumulates for `patienceMs`, or waits for the room of the one
- * `after`.
- */
+/** The terms of a burst that a waiting group may have now. */
 interface Grant {
   readonly facts: BurstFacts;
-  /** Roles against which it holds, although they may not be ahead now. */
-  readonly carried: Burst['against'];
+  /** The roles that the burst whose remainder this one uses held against. */
+  readonly inheritedAgainst: Burst['against'];
+  /** How long the burst may wait for its room. */
   readonly patienceMs: number;
   readonly waitedMs: number;
+  /** Set if the burst accumulates no room, but takes over that of this workload's burst. */
   readonly after?: Workload;
 }
 
-/** The outlook of work that gets a burst if it finds agents on which to accumulate. */
+/** A possible burst. Its `endOf` knows only the ends of tasks for which the burst may wait. */
 export interface BurstOffer extends Outlook {
+  /** True if it would take over the room of another burst of its role. */
   readonly follows: boolean;
+  /** Builds the record to store if the group finds agents on which to accumulate. */
   readonly record: () => Burst;
 }
 
-/**
- * Gives bursts to work that is larger than its role's share (`decideBurst`), and keeps `status.burst`.
- * A burst begins with accumulation, and stops no task. `BurstCover` says what it protects.
- */
+/** Gives bursts to waiting work (`offer`), and keeps `status.burst` up to date (`review`). */
 export class Bursts {
   readonly #tools: PlanTools;
   readonly #histories: BurstHistories;
@@ -111,7 +123,10 @@ export class Bursts {
     });
   }
 
-  /** Returns the group's burst, or why it gets none. Undefined if it needs none in the pool, or has one. */
+  /**
+   * Returns the terms of the group's burst, or a sentence that says why it gets none. Returns
+   * undefined if the group needs no burst in the pool, or has one already.
+   */
   #judge(group: TaskGroup, pool: string | undefined): Grant | string | undefined {
     const { index, clock, workloads } = this.#tools;
     const { role, jobUid } = group;
@@ -125,18 +140,20 @@ export class Bursts {
     const history = this.#histories.get(pool, path);
     const { last, pausedUntilMs, missedAtMs, usualEndMs } = history;
     const nowMs = clock.nowMs();
-    const hasRest = history.hasRest && last?.role === role && nowMs < usualEndMs;
-    const { sinceMs = nowMs } =
-      (pending.find(({ task }) => task.group === group) ?? pending[0])?.task ?? {};
-    const grant = { facts, waitedMs: nowMs - sinceMs, carried: hasRest ? last.against : [] };
-    const refusal = hasRest
+    const usesRemainder = history.hasRemainder && last?.role === role && nowMs < usualEndMs;
+    const demand = pending.find(({ task }) => task.group === group) ?? pending[0];
+    const sinceMs = demand?.task.sinceMs ?? nowMs;
+    const inheritedAgainst = usesRemainder ? last.against : [];
+    const grant = { facts, waitedMs: nowMs - sinceMs, inheritedAgainst };
+    const refusal = usesRemainder
       ? decideNextBurst(facts)
       : decideBurst(facts, nowMs - Math.max(sinceMs, pausedUntilMs));
     const [present, ...further] = this.within(pool, path);
-    if (present !== undefined)
-      return hasRest && further.length === 0 && present.record.phase === 'Running'
-        ? (refusal ?? { ...grant, after: present.workload, patienceMs: usualEndMs - nowMs })
-        : AWAITS_OTHER;
+    if (present !== undefined) {
+      const mayFollow = usesRemainder && further.length === 0 && present.record.phase === 'Running';
+      if (!mayFollow) return AWAITS_OTHER;
+      return refusal ?? { ...grant, after: present.workload, patienceMs: usualEndMs - nowMs };
+    }
     if (refusal !== undefined) return refusal;
     if (nowMs < pausedUntilMs) return describePause(history, path);
     return { ...grant, patienceMs: asPhaseMs(nowMs - Math.max(sinceMs, missedAtMs)) };
@@ -145,9 +162,7 @@ export class Bursts {
   /** Says why work that is larger than its share has no burst. */
   whyNot(group: TaskGroup, books: ShareBooks): string | undefined {
     const verdict = this.#judge(group, books.pools.size < 2 ? undefined : books.poolsOf(group)[0]);
-    const awaited = ({ after, waitedMs }: Grant): string =>
-      after ? AWAITS_OTHER : waitedMs < ACCUMULATE_AFTER_MS ? AWAITS_TIME : AWAITS_ENDS;
-    const why = typeof verdict === 'object' ? awaited(verdict) : verdict;
+    const why = typeof verdict === 'object' ? whyNotBegun(verdict) : verdict;
     const taker = this.#memories.get(group.jobUid)?.takers?.at(-1);
     return why && taker ? `a burst has ended because ${describeTaker(taker)}; ${why}` : why;
   }
@@ -156,9 +171,10 @@ export class Bursts {
   offer(group: TaskGroup, pool: string | undefined, outlook: Outlook): BurstOffer | undefined {
     const grant = this.#judge(group, pool);
     if (typeof grant !== 'object') return undefined;
-    const { facts, carried, patienceMs, after } = grant;
+    const { facts, inheritedAgainst, patienceMs, after } = grant;
     const { nowMs, endOf, reclaimers } = outlook;
-    // A task is expected to run as long again. So no work waits twice for one that does not end.
+    // A burst waits only for tasks that are likely to end within `patienceMs`. A task is expected
+    // to run at most as long again as it has run, so no work waits twice for one that does not end.
     const mayAwait = (task: TaskView, endMs: number): boolean =>
       after
         ? workloadUidOf(task) === after.uid
@@ -176,15 +192,18 @@ export class Bursts {
         phase: 'Gathering',
         since: isoTime(nowMs),
         until: isoTime(nowMs + patienceMs),
-        against: this.#against(group.jobUid, facts, carried),
+        against: this.#against(group.jobUid, facts, inheritedAgainst),
         ...(after && { follows: after.key }),
       }),
     };
   }
 
-  #against(uid: string, facts: BurstFacts, carried: Burst['against'] = []): string[] {
+  #against(uid: string, facts: BurstFacts, inheritedAgainst: Burst['against'] = []): string[] {
     const takers = this.#memories.get(uid)?.takers ?? [];
-    return [...new Set([...takers, ...rolesAhead(facts), ...carried])].slice(0, MAX_ROLES_AHEAD);
+    return [...new Set([...takers, ...rolesAhead(facts), ...inheritedAgainst])].slice(
+      0,
+      MAX_ROLES_AHEAD,
+    );
   }
 
   /**
@@ -207,28 +226,30 @@ export class Bursts {
       clock.nowMs(),
     );
     await tryEach(steps, async ({ workload, step }) => step && (await this.#apply(workload, step)));
-    if (allocation.usageHistory().hasHalfLives) await this.#coverRunningWork();
+    if (allocation.usageHistory().hasHalfLives) await this.#grantToRunningWork();
   }
 
   /** Decides the next step of a burst, and remembers what later bursts must know of it. */
   #stepOf(workload: Workload, record: Burst, cover: BurstCover): BurstStep | undefined {
     const { clock, holds, workloads } = this.#tools;
-    const [nowMs, shares] = [clock.nowMs(), this.#factsOf(record)];
-    const all = cover.tasksOf(workload.uid);
+    const nowMs = clock.nowMs();
+    const shares = this.#factsOf(record);
+    const inAnyPool = cover.tasksOf(workload.uid);
     const { gathering } = workload.records;
-    const tasks = this.#isInPool(record, all) ? all : [];
-    const [runs, isRunning] = [tasks.length > 0, record.phase === 'Running'];
+    const tasks = this.#isInPool(record, inAnyPool) ? inAnyPool : [];
+    const runs = tasks.length > 0;
+    const isRunningPhase = record.phase === 'Running';
     const hasHold = (key?: string) => holds.requests().some(({ jobKey }) => jobKey === key);
     const memory = entryOf(this.#memories, workload.uid, (): Memory => ({}));
-    // A plan that was refused or abandoned has no hold.
+    // If the evictor has no hold while the work still runs, its plan was refused or abandoned.
     if (memory.evictor && runs && !hasHold(memory.evictor.jobKey)) memory.evictor = undefined;
-    const taker = isRunning ? memory.evictor : this.#intruderOf(workload, record);
+    const taker = isRunningPhase ? memory.evictor : this.#intruderOf(workload, record);
     const takenBy = runs ? undefined : taker?.role;
     const facts: StepFacts = {
       nowMs,
       runs,
       gathering: this.#isInPool(record, gathering?.places ?? []) ? gathering : undefined,
-      declaredEndMs: this.#declaredEndMs(tasks, isRunning ? parseTime(record.since) : nowMs),
+      declaredEndMs: this.#declaredEndMs(tasks, isRunningPhase ? parseTime(record.since) : nowMs),
       takenBy,
       isFollowing: workloads.get(record.follows ?? '')?.records.burst !== undefined,
       mayHoldRoom: () => workload.isPendingKnown === false || hasHold(workload.key),
@@ -241,7 +262,7 @@ export class Bursts {
     const next = withBurst(history, step?.records.burst ?? record, facts);
     this.#histories.set(record.pool, memory.path, next);
     if (takenBy !== undefined) memory.takers = [...new Set(memory.takers).add(takenBy)];
-    else if (isRunning && step && !step.records.burst) this.#memories.delete(workload.uid);
+    else if (isRunningPhase && step && !step.records.burst) this.#memories.delete(workload.uid);
     return step;
   }
 
@@ -251,26 +272,32 @@ export class Bursts {
     return places.some(({ agent }) => sharesPool(burst, poolOf(agents.get(agentId(agent))).name));
   }
 
-  /** Returns when the last of these tasks reaches its limit, up to a whole minute to save writes. */
+  /**
+   * Returns when the last of these tasks reaches its time limit, rounded up to a minute to save
+   * writes. Returns 0 if a task has no limit, or if no burst can last that long.
+   */
   #declaredEndMs(tasks: readonly TaskView[], sinceMs: number): number {
     const endOf = endsIn(this.#tools.workloads, this.#tools.clock.nowMs());
     const endMs = tasks.reduce((last, task) => Math.max(last, endOf(task) ?? Infinity), 0);
     return coversRunTime(endMs - sinceMs) ? Math.ceil(endMs / 60_000) * 60_000 : 0;
   }
 
-  /** Notes which bursts a plan ends. Its preemption may be over before the next review. */
+  /**
+   * Notes which bursts the group's preemption plan would end, because the preemption may be over
+   * before the next `review`. `after` shows the bursts' tasks without the victims.
+   */
   notePlan(group: TaskGroup, victims: readonly TaskView[], after: BurstCover): void {
     for (const { workload, record } of victims.length > 0 ? this.within() : []) {
       const { uid } = workload;
       const isHit = victims.some((task) => workloadUidOf(task) === uid);
-      if (isHit && isNewTo(record, group) && after.tasksOf(uid).length < record.tasks)
+      if (isHit && mayEndBurst(record, group) && after.tasksOf(uid).length < record.tasks)
         entryOf(this.#memories, uid, (): Memory => ({})).evictor = group;
     }
   }
 
   /**
-   * Returns a task of a role that was not ahead, which has started in the way of the accumulating
-   * work.
+   * Returns a task that has taken the room which the burst accumulates: its role was not ahead, it
+   * started after the burst began, and it will not end before the workload was meant to start.
    */
   #intruderOf(workload: Workload, record: Burst): TaskView | undefined {
     const { holds, index, shares, workloads, clock } = this.#tools;
@@ -284,7 +311,7 @@ export class Bursts {
     for (const [agent, places] of Map.groupBy(own?.places ?? [], (place) => place.agent)) {
       const late = index
         .stockOn(agent)
-        .tasks.filter((task) => isNewTo(record, task) && isLate(task));
+        .tasks.filter((task) => mayEndBurst(record, task) && isLate(task));
       if (late.length === 0) continue;
       const { total = {} } = shares.refresh().agents.find(({ id }) => id === agent) ?? {};
       const needed = resourcesOf([...places, ...late]);
@@ -293,8 +320,11 @@ export class Bursts {
     return undefined;
   }
 
-  /** When weights change, gives a burst to the running work that `outgrowsShare`. */
-  async #coverRunningWork(): Promise<void> {
+  /**
+   * Usage history changes the weights of roles, so a share can shrink below work that already runs.
+   * Gives such work a burst, if it passes `outgrowsShare`.
+   */
+  async #grantToRunningWork(): Promise<void> {
     const { shares, index, workloads, clock } = this.#tools;
     const snapshot = shares.refresh();
     if (snapshot.roles === this.#roles || !hasFairShare(snapshot.roles)) return;
@@ -323,7 +353,10 @@ export class Bursts {
     if (event) this.#tools.recorder.event(workload.object, 'Normal', event.reason, event.note);
   }
 
-  /** Input: the `running` work does not count as what the role holds otherwise. */
+  /**
+   * Gathers the shares and past use by which work is judged. `running` is the work of the role's
+   * present burst, which is left out of what the role holds `beside` the judged work.
+   */
   #factsOf(
     { role, pool, resources }: BurstWork,
     {
@@ -353,7 +386,13 @@ export class Bursts {
   }
 }
 
-const isNewTo = (burst: Burst, { role, tier }: Pick<TaskView, 'role' | 'tier'>): boolean =>
+function whyNotBegun({ after, waitedMs }: Grant): string {
+  if (after) return AWAITS_OTHER;
+  return waitedMs < ACCUMULATE_AFTER_MS ? AWAITS_TIME : AWAITS_ENDS;
+}
+
+/** True if the work may take the burst's room for its fair share, because its role was not ahead. */
+const mayEndBurst = (burst: Burst, { role, tier }: Pick<TaskView, 'role' | 'tier'>): boolean =>
   tier === 'preemptible' && !holdsAgainst(burst, role);
 
 const workOf = (

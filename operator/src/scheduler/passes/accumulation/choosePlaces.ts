@@ -1,3 +1,9 @@
+/**
+ * A large task or a gang *accumulates* room: each instance gets a *place*, a hold on one agent that
+ * grows as other tasks end there. This file chooses those agents (`choosePlaces`). Accumulated room
+ * is idle, so only a few agents may accumulate, each for one workload at a time.
+ */
+
 import { batchesOf } from '../../../../../common/model/gang.ts';
 import type { AgentId } from '../../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../../common/model/job.ts';
@@ -101,7 +107,7 @@ export function choosePlaces(
   state.forecast.visits += accumulations.length;
   const lower = accumulations.filter(
     (other) =>
-      other.open.length > 0 &&
+      other.lacking.length > 0 &&
       precedes({ state, group, accumulating: other.group, pool: other.pool }) &&
       !precedes({ state, group: other.group, accumulating: group, pool: other.pool }),
   );
@@ -111,13 +117,19 @@ export function choosePlaces(
   if (places === undefined) return undefined;
   const ids = new Set(places.agents.map(({ id }) => id));
   const isGang = isForming(state, group);
-  const alike = lower.filter((other) => isForming(state, other.group) === isGang);
-  const here = lower.filter((other) => other.places.some(({ hold }) => ids.has(hold.agent)));
-  const elsewhere = accumulations.filter((other) => !here.includes(other));
-  const hasAgent = agentsLeft(state, elsewhere, pool) > 0;
-  const rivals = isGang ? alike : hasAgent ? [] : alike.slice(-1);
-  // A running gang keeps the room of its expected members until the group can start (`lostPlaces`).
-  const displaced = [...here, ...rivals].filter(({ open }) => !open.some(({ isIdle }) => isIdle));
+  const sameKind = lower.filter((other) => isForming(state, other.group) === isGang);
+  const inTheWay = lower.filter((other) => other.places.some(({ hold }) => ids.has(hold.agent)));
+  const remaining = accumulations.filter((other) => !inTheWay.includes(other));
+  // Unstarted gangs accumulate one at a time, so a gang displaces all lower ones. Other work
+  // displaces the last lower workload, if the limit of agents would otherwise be passed.
+  const isAtLimit = agentsLeft(state, remaining, pool) <= 0;
+  const overLimit = isAtLimit ? sameKind.slice(-1) : [];
+  const rivals = isGang ? sameKind : overLimit;
+  // A running gang keeps the room for a member whose Pod does not exist yet (`isIdle`), until the
+  // group can really start there. `reviewAccumulation` decides that.
+  const displaced = [...inTheWay, ...rivals].filter(
+    ({ lacking }) => !lacking.some(({ isIdle }) => isIdle),
+  );
   return { ...places, displaced: [...new Set(displaced)] };
 }
 
@@ -134,7 +146,9 @@ function agentsLeft(
     Math.floor(Math.min(size / 10, (MAX_AGENTS * size) / (agents.size || 1))),
   );
   const singles = accumulations.filter(({ group }) => !isForming(state, group));
-  return most - new Set(singles.flatMap(({ open }) => open.map(({ hold }) => hold.agent))).size;
+  return (
+    most - new Set(singles.flatMap(({ lacking }) => lacking.map(({ hold }) => hold.agent))).size
+  );
 }
 
 /**
@@ -163,24 +177,26 @@ function placesBeside(
   const possible = within(wanted.pool, forecast.agentsFor(group));
   const rivals = new Set(possible.flatMap(({ id }) => holders.get(id) ?? []));
   if (gang && [...rivals].some((rival) => isForming(state, rival))) return undefined;
-  // A part may run in another pool, where it displaces no accumulating workload.
+  // Some parts of a gang may run in another pool. They must avoid the accumulations there too.
   const elsewhere = new Set(
     state.accumulated.accumulations
       .filter(({ pool }) => wanted.pool !== undefined && pool !== wanted.pool)
       .flatMap(({ places }) => places.map(({ hold }) => hold.agent)),
   );
-  const isOpen = ({ id }: AllocatorAgent): boolean => !holders.has(id) && !elsewhere.has(id);
+  const isUnheld = ({ id }: AllocatorAgent): boolean => !holders.has(id) && !elsewhere.has(id);
   const agents = possible.filter(
     ({ id }) => !holders.has(id) && !wanted.avoided.has(id) && (wanted.shortlist?.has(id) ?? true),
   );
   // Only an unstarted gang accumulates for several groups at once.
   const { waiting } = wanted;
-  const other = gang ? -1 : waiting.findIndex((task) => task.group !== waiting[0]?.group);
-  const batches = batchesOf(waiting.slice(0, other < 0 ? count : Math.min(count, other)));
+  const otherGroupAt = gang ? -1 : waiting.findIndex((task) => task.group !== waiting[0]?.group);
+  const taken = otherGroupAt < 0 ? count : Math.min(count, otherGroupAt);
+  const batches = batchesOf(waiting.slice(0, taken));
   const input = placesInput(state, group, wanted);
   const [best] = domainsOf(forecast, agents, { topologyKey: gang?.topologyKey, members: [] })
-    .map((domain) => decidePlaces(input, batches, { agents: domain, isOpen }))
+    .map((domain) => decidePlaces(input, batches, { agents: domain, isOpen: isUnheld }))
     .filter((places) => places.agents.length >= (gang?.minCount ?? 1))
     .sort((left, right) => compareTimes(left.freeAtMs, right.freeAtMs));
+  // `freeAtMs` is 0 if the room is free already, so that there is nothing to accumulate.
   return best !== undefined && best.freeAtMs > 0 ? best : undefined;
 }

@@ -3,15 +3,8 @@ import { isoTime } from '../../../../../common/model/timestamps.ts';
 import type { Burst } from '../../../../../common/schema/crd/accumulation.ts';
 import { wordsOf } from '../../../../../test/support/waits.ts';
 import type { StoredAccumulation } from '../../workload.ts';
-import {
-  type BurstHistory,
-  decideBurstStep,
-  describePause,
-  NO_HISTORY,
-  ownBurstCause,
-  type StepFacts,
-  withBurst,
-} from './decideBurstStep.ts';
+import { type BurstHistory, describePause, NO_HISTORY, withBurst } from './decideBurstHistory.ts';
+import { decideBurstStep, ownBurstCause, type StepFacts } from './decideBurstStep.ts';
 
 const ms = (minutes: number) => minutes * 60_000;
 const at = (minutes: number) => isoTime(ms(minutes));
@@ -86,22 +79,22 @@ test.each<Partial<StepFacts> & { when: string; of: Burst; step?: object }>([
 
 const ACCUMULATED = { gatheredMs: ms(10), pausedUntilMs: ms(40) };
 const LONG = burst('Running', 10, 1450);
-const RESTING = { last: RUNS, hasRun: true, hasRest: true };
+const RESTING = { last: RUNS, hasRun: true, hasRemainder: true };
 
 // biome-ignore format: a table
 test.each<Partial<StepFacts> & { when: string; before?: Partial<BurstHistory>; of: Burst; now: number; after: Partial<BurstHistory> }>([
-  { when: 'it has gathered for 10 minutes', of: ACCUMULATES, now: 100, after: { last: ACCUMULATES, gatheredMs: ms(10), pausedUntilMs: ms(130), missedAtMs: 0, hasRest: false } },
+  { when: 'it has gathered for 10 minutes', of: ACCUMULATES, now: 100, after: { last: ACCUMULATES, gatheredMs: ms(10), pausedUntilMs: ms(130), missedAtMs: 0, hasRemainder: false } },
   { when: 'its capacity has not come', of: ACCUMULATES, now: 150, after: { missedAtMs: ms(150) } },
   { when: 'it follows another', of: { ...ACCUMULATES, ...FOLLOWS }, now: 100, after: NO_HISTORY },
-  { when: 'its role had a rest', before: RESTING, of: ACCUMULATES, now: 100, after: { hasRun: false, hasRest: true } },
-  { when: 'another role had a rest', before: RESTING, of: { ...ACCUMULATES, role: 'other' }, now: 100, after: { hasRest: false } },
-  { when: 'its gathered capacity was taken', before: RESTING, of: ACCUMULATES, now: 100, takenBy: 'web', after: { hasRest: false } },
-  { when: 'it ends within its usual 2 hours', before: ACCUMULATED, of: LONG, declaredEndMs: ms(1450), now: 130, after: { last: LONG, hasRun: true, usualEndMs: ms(130), pausedUntilMs: ms(40), hasRest: true } },
+  { when: 'its role had a rest', before: RESTING, of: ACCUMULATES, now: 100, after: { hasRun: false, hasRemainder: true } },
+  { when: 'another role had a rest', before: RESTING, of: { ...ACCUMULATES, role: 'other' }, now: 100, after: { hasRemainder: false } },
+  { when: 'its gathered capacity was taken', before: RESTING, of: ACCUMULATES, now: 100, takenBy: 'web', after: { hasRemainder: false } },
+  { when: 'it ends within its usual 2 hours', before: ACCUMULATED, of: LONG, declaredEndMs: ms(1450), now: 130, after: { last: LONG, hasRun: true, usualEndMs: ms(130), pausedUntilMs: ms(40), hasRemainder: true } },
   { when: 'it runs for 5 hours', before: ACCUMULATED, of: LONG, declaredEndMs: ms(1450), now: 310, after: { pausedUntilMs: ms(310 + 210) } },
   { when: 'it declares no run time', before: ACCUMULATED, of: LONG, now: 310, after: { usualEndMs: ms(1450), pausedUntilMs: ms(40) } },
-  { when: 'its usual end is known', before: { last: RUNS, usualEndMs: ms(120) }, of: RUNS, now: 200, hasCaughtUp: () => true, after: { usualEndMs: ms(120), pausedUntilMs: ms(230), hasRest: false } },
+  { when: 'its usual end is known', before: { last: RUNS, usualEndMs: ms(120) }, of: RUNS, now: 200, hasCaughtUp: () => true, after: { usualEndMs: ms(120), pausedUntilMs: ms(230), hasRemainder: false } },
   { when: 'only that of an earlier burst is', before: { last: LONG, usualEndMs: ms(20) }, of: RUNS, now: 100, after: { usualEndMs: ms(150) } },
-  { when: 'its capacity was taken', before: ACCUMULATED, of: RUNS, now: 100, takenBy: 'web', after: { pausedUntilMs: ms(130), hasRest: false } },
+  { when: 'its capacity was taken', before: ACCUMULATED, of: RUNS, now: 100, takenBy: 'web', after: { pausedUntilMs: ms(130), hasRemainder: false } },
 ])('the history after a burst if $when', ({ before, of, now, after, ...facts }) => {
   expect(withBurst({ ...NO_HISTORY, ...before }, of, factsAt(now, facts))).toMatchObject(after);
 });

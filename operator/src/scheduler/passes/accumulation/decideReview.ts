@@ -14,13 +14,9 @@ const MIN_GAIN_MS = 10_000;
 
 export interface ReviewFacts {
   readonly nowMs: number;
-  /**
-   * Each waiting instance with its agent. An instance is listed only if its room will come free.
-   */
+  /** Each waiting instance whose room will come free, with its agent. */
   readonly places: readonly Place[];
-  /**
-   * Accumulation ends if `places` has fewer entries than this. The value exceeds 1 only for a gang.
-   */
+  /** Accumulation ends if `places` has fewer entries. It exceeds 1 only for a gang. */
   readonly minPlaces: number;
   /** The resources that have been accumulated so far. */
   readonly held: Resources;
@@ -37,22 +33,27 @@ export type Review =
   | { readonly kind: 'keep'; readonly record: StoredAccumulation }
   | { readonly kind: 'end' | 'move' | 'scattered' };
 
-/** Decides whether accumulated room is kept, and brings its record up to date. */
+/**
+ * A large task or a gang accumulates room on chosen agents as other tasks end. Decides whether it
+ * keeps these agents (`keep`, with an updated record), tries others (`move`), or stops (`end`).
+ */
 export function decideReview(record: StoredAccumulation, facts: ReviewFacts): Review {
   const { nowMs, places, held, startsByMs } = facts;
   if (places.length < Math.max(1, facts.minPlaces)) return { kind: 'end' };
   const { startsBy, ...rest } = record;
-  const isKnown = Number.isFinite(startsByMs) && record.phase === 'Gathering';
+  const hasStartTime = Number.isFinite(startsByMs) && record.phase === 'Gathering';
   const storedMs = startsBy === undefined ? Number.POSITIVE_INFINITY : parseTime(startsBy);
-  const isSame = startsByMs <= storedMs && storedMs - startsByMs <= MIN_GAIN_MS;
+  const keepsStoredTime = startsByMs <= storedMs && storedMs - startsByMs <= MIN_GAIN_MS;
   const kept = {
     ...rest,
     places: encodePlaces(places),
-    ...(isKnown && { startsBy: isoTime(isSame ? storedMs : Math.ceil(startsByMs / 1000) * 1000) }),
+    ...(hasStartTime && {
+      startsBy: isoTime(keepsStoredTime ? storedMs : Math.ceil(startsByMs / 1000) * 1000),
+    }),
   };
   if (facts.isPreempting || nowMs < parseTime(record.until)) return { kind: 'keep', record: kept };
   const hasGrown = !fits(held, parseResources(record.baseline));
-  if (!hasGrown && !(isKnown && startsByMs > nowMs)) return { kind: 'move' };
+  if (!hasGrown && !(hasStartTime && startsByMs > nowMs)) return { kind: 'move' };
   const renewed = { baseline: formatResources(held), until: isoTime(nowMs + PROGRESS_MS) };
   return { kind: 'keep', record: { ...kept, ...renewed } };
 }

@@ -13,8 +13,12 @@ import { decideReview, type Review } from './decideReview.ts';
 import { type Outlook, placesInput } from './runTimes.ts';
 
 /**
- * Decides whether a workload goes on accumulating room. An instance keeps its hold if the instance
- * still waits and enough room will still come free on its agent.
+ * A large task or a gang *accumulates* room: each instance has a *place*, a hold on one agent that
+ * grows as other tasks end. Each pass calls this function to decide whether the workload goes on.
+ *
+ * 1. An instance keeps its place if it still waits, and enough room will still come free there.
+ * 2. A gang whose places no longer lie in one topology domain or pool is `scattered`, and stops.
+ * 3. `decideReview` judges whether enough places remain, and whether their room still grows.
  */
 export function reviewAccumulation(
   state: GatheredState,
@@ -22,64 +26,83 @@ export function reviewAccumulation(
   outlook: Outlook,
 ): Review {
   const { forecast, accumulated } = state;
-  const { record, group, pool } = accumulation;
-  const lost = accumulation.open.some(({ isIdle }) => isIdle)
-    ? lostPlaces(state, accumulation)
-    : [];
-  const isWaiting = ({ group: own, hold }: JudgedPlace): boolean =>
-    own !== undefined && fits(own.resources, hold.resources) && !lost.includes(hold);
-  const open = new Set(accumulation.open.filter(({ isIdle }) => !isIdle));
-  // `awaiting` lists the instances that wait for running tasks to end. The list is empty for a gang
-  // in phase Starting, because such a gang waits only for terminating tasks.
-  const awaiting = record.phase === 'Starting' ? [] : [...open].filter(isWaiting);
-  const chosen = awaiting.flatMap((place) => {
-    const agent = forecast.agents.get(place.hold.agent);
-    return agent ? { agent, group: place.group ?? group } : [];
-  });
-  // Skip `checkPlaces` while another instance has a whole hold on one of these agents. The check
-  // needs the end time of that instance's task, which is unknown until the task exists.
-  const isLent = state.whole.some((hold) => chosen.some(({ agent }) => agent.id === hold.agent));
-  const checked = isLent
-    ? { placed: chosen, freeAtMs: 0 }
-    : checkPlaces(placesInput(state, group, { ...outlook, pool }), chosen);
-  const keyOf = (agent: string, own: TaskGroup | undefined) => `${agent} ${own?.gang?.part}`;
-  const coming = Map.groupBy(checked.placed, (place) => keyOf(place.agent.id, place.group));
-  const valid = accumulation.places.filter(
-    (place) =>
-      isWaiting(place) &&
-      (!open.has(place) || coming.get(keyOf(place.hold.agent, place.group))?.pop()),
-  );
-  const places = valid.map(({ hold }) => hold);
+  const { record, group, workload } = accumulation;
+  const { viable, freeAtMs } = findViablePlaces(state, accumulation, outlook);
   const members = membersOf(state, group);
-  const isForming = forecast.stayingOf(group.jobUid).length === 0;
+  const isUnstarted = forecast.stayingOf(group.jobUid).length === 0;
+  // A member of a starting gang also keeps its place while it has another hold, such as a preemption's.
   const superseded = record.phase === 'Starting' ? accumulation.superseded : [];
-  if (isScattered(state, [...valid, ...withGroups(accumulation, superseded)]))
+  if (isScattered(state, [...viable, ...withGroups(accumulation, superseded)]))
     return { kind: 'scattered' };
-  const kept = new Set([...places, ...superseded].map(({ instance }) => instance));
-  const elsewhere = members.length - superseded.length;
+  const keptHolds = [...viable.map(({ hold }) => hold), ...superseded];
+  const keptInstances = new Set(keptHolds.map(({ instance }) => instance));
+  const membersWithoutPlace = members.length - superseded.length;
   return decideReview(record, {
     nowMs: outlook.nowMs,
-    places: placesOf(record).filter(({ instance }) => kept.has(instance)),
-    minPlaces: isForming ? (group.gang?.minCount ?? 1) - elsewhere : 1,
+    places: placesOf(record).filter(({ instance }) => keptInstances.has(instance)),
+    minPlaces: isUnstarted ? (group.gang?.minCount ?? 1) - membersWithoutPlace : 1,
+    // `beside` passes the sum of the room that is accumulated so far to its callback.
     held: accumulated.beside([accumulation], (held) => held),
-    isPreempting:
-      record.phase === 'Starting' && accumulation.workload.records.preemptions.some(isOpen),
+    isPreempting: record.phase === 'Starting' && workload.records.preemptions.some(isOpen),
     startsByMs:
-      checked.freeAtMs > 0
-        ? checked.freeAtMs + START_MARGIN_MS
+      freeAtMs > 0
+        ? freeAtMs + START_MARGIN_MS
         : (timeOf(record.startsBy) ?? Number.POSITIVE_INFINITY),
   });
 }
 
 /**
- * Returns the holds of expected members in whose room another workload can now start. Only one that
- * began to accumulate after `gang` counts, because only more important work may begin on such an
- * agent.
+ * Returns the places whose instance still waits, and has its room or will get it. `freeAtMs` is
+ * when the last of that room will be free, or 0 if no end of a running task was looked for.
+ */
+function findViablePlaces(
+  state: GatheredState,
+  accumulation: JudgedAccumulation,
+  outlook: Outlook,
+) {
+  const { record, group, pool, lacking } = accumulation;
+  const lost = lacking.some(({ isIdle }) => isIdle) ? lostPlaces(state, accumulation) : [];
+  const isWanted = ({ group: own, hold }: JudgedPlace): boolean =>
+    own !== undefined && fits(own.resources, hold.resources) && !lost.includes(hold);
+  const shortOfRoom = new Set(lacking.filter(({ isIdle }) => !isIdle));
+  // A gang in the phase Starting may wait only for terminating tasks, so its short places are lost.
+  const awaitingEnds = record.phase === 'Starting' ? [] : [...shortOfRoom].filter(isWanted);
+  const toCheck = awaitingEnds.flatMap((place) => {
+    const agent = state.forecast.agents.get(place.hold.agent);
+    return agent ? { agent, group: place.group ?? group } : [];
+  });
+  // Skip the check while another instance is about to start in a hold on one of these agents. The
+  // check needs the end time of that instance's task, which is unknown until the task exists.
+  const hasOtherHold = state.whole.some((hold) =>
+    toCheck.some(({ agent }) => agent.id === hold.agent),
+  );
+  const { placed: confirmed, freeAtMs } = hasOtherHold
+    ? { placed: toCheck, freeAtMs: 0 }
+    : checkPlaces(placesInput(state, group, { ...outlook, pool }), toCheck);
+  // If an agent has three equal places and room will come for two, the first two stay.
+  const keyOf = (agent: string, own: TaskGroup | undefined) => `${agent} ${own?.gang?.part}`;
+  const unassigned = Map.groupBy(confirmed, (place) => keyOf(place.agent.id, place.group));
+  const viable: JudgedPlace[] = [];
+  for (const place of accumulation.places) {
+    if (!isWanted(place)) continue;
+    if (shortOfRoom.has(place)) {
+      const room = unassigned.get(keyOf(place.hold.agent, place.group))?.pop();
+      if (room === undefined) continue;
+    }
+    viable.push(place);
+  }
+  return { viable, freeAtMs };
+}
+
+/**
+ * A running gang keeps an `isIdle` place for each member whose Pod does not exist yet. Returns the
+ * holds of those places in whose room another accumulating workload can start now. Only a workload
+ * that began later counts: it must be more important, or it could not have chosen that agent.
  */
 function lostPlaces({ accumulated }: GatheredState, gang: JudgedAccumulation) {
   const ready = accumulated.accumulations
     .filter(({ record }) => record.phase === 'Gathering' && record.since >= gang.record.since)
-    .flatMap(({ places, open }) => places.filter((place) => !open.includes(place)));
+    .flatMap(({ places, lacking }) => places.filter((place) => !lacking.includes(place)));
   return accumulated.takenOn(new Set(ready.map(({ hold }) => hold.agent)));
 }
 
@@ -97,7 +120,7 @@ function withGroups(
     .filter(({ group }) => group);
 }
 
-/** True if the places have left their one topology domain, or those of a group their one pool. */
+/** True if the places span several topology domains, or those of one group several pools. */
 function isScattered({ forecast }: GatheredState, places: readonly Place[]): boolean {
   const spans = (some: readonly Place[], bounds: Parameters<typeof gangDomainOf>[0]) =>
     new Set(

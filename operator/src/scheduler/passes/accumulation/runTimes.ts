@@ -1,3 +1,8 @@
+/**
+ * A large task accumulates room on the agents whose tasks will end soonest. This file tells that
+ * search (`decidePlaces`) when each running task is expected to end.
+ */
+
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { lazy, memoize } from '../../../../../common/model/memo.ts';
 import type { PlacesInput } from '../../../placement/accumulation/decidePlaces.ts';
@@ -72,7 +77,8 @@ export function placesInput(
   const hasVictims = lazy(() =>
     index.agentsWith(rights.isOwed ? rights.kinds() : [], forecast.agents.size),
   );
-  // A burst may last hours and pass its room on, so room beside it would stay idle in vain.
+  // A task in another role's burst (a permitted excess over its share) counts as never ending. The
+  // burst may last hours and pass its room to further work, so room beside it would idle in vain.
   const isInOtherBurst = (task: TaskView): boolean =>
     task.role !== group.role && forecast.bursts.has(task);
   const endingAmong = endingBy(endOf);
@@ -83,6 +89,7 @@ export function placesInput(
       wouldBeReclaimed(state, instance, reclaimers, mayEndFirst),
     group,
     nowMs,
+    // Undefined means that the task stays. Infinity means that it goes, at an unknown time.
     endOf: (task) =>
       (isInOtherBurst(task) ? undefined : endOf(task)) ??
       (mayReclaim(task) ? Number.POSITIVE_INFINITY : undefined),

@@ -13,9 +13,11 @@ import type { GatheredState, PreemptionSources } from '../gatherPreemption.ts';
 import type { JudgedAccumulation } from './accumulatedPlaces.ts';
 
 /**
- * Decides whose accumulated room the task group may use. Each workload that is still accumulating
- * goes into one list: `usable` if the group may use its room, and `kept` otherwise. The lists may
- * change at `changesAtMs`.
+ * Large tasks and gangs *accumulate* room: Mezzo holds it for them as other tasks end. This
+ * function decides whose accumulated room a waiting group may take, by the rules of
+ * `mayUseAccumulated`. Each workload that still lacks room goes into one list: `usable` if the
+ * group may take its room, and `kept` otherwise. The lists may change at `changesAtMs` without any
+ * event.
  */
 export function splitAccumulations(
   { workloads, clock }: Pick<PreemptionSources, 'workloads' | 'clock'>,
@@ -23,28 +25,33 @@ export function splitAccumulations(
   group: TaskGroup,
   terms: Terms = {},
 ): Record<'usable' | 'kept', readonly JudgedAccumulation[]> & { readonly changesAtMs: number } {
-  const accumulations = state.accumulated.accumulations.filter(({ open }) => open.length > 0);
+  const accumulations = state.accumulated.accumulations.filter(({ lacking }) => lacking.length > 0);
   const own = accumulations.length === 0 ? undefined : workloads.get(group.jobKey);
   const isRunningGang =
     own?.gang !== undefined && state.forecast.stayingOf(group.jobUid).length > 0;
+  // A service or a running gang, as opposed to work that ends by a deadline.
   const mustStayUp =
     own !== undefined && !group.offer?.isGuess && (own.deadlineMs === undefined || isRunningGang);
   let rights: Rights | undefined;
-  const awaitsOtherRoom = (accumulating: TaskGroup): boolean =>
-    !isRunningGang &&
-    state.forecast.bursts.keepsRoomFor(accumulating) &&
-    !(rights ??= new Rights(state, group, terms)).hasWaitedFor(accumulating.role);
-  // A gang that runs fails without its late members. So a framework first answers an offer that fits.
-  const fitsOwn = ({ framework, resources }: RescindableOffer): boolean =>
+  // Room that is accumulated in a burst (a permitted excess over a fair share) is taken last: only
+  // once the group has waited as long as it would have to for a reclaim from that role.
+  const awaitsOtherRoom = (accumulating: TaskGroup): boolean => {
+    if (isRunningGang || !state.forecast.bursts.keepsRoomFor(accumulating)) return false;
+    rights ??= new Rights(state, group, terms);
+    return !rights.hasWaitedFor(accumulating.role);
+  };
+  const isOwnFittingOffer = ({ framework, resources }: RescindableOffer): boolean =>
     framework === group.offer?.framework && fits(group.resources, resources);
-  const awaitsAnswer = ({ open }: JudgedAccumulation): boolean =>
-    open.some(({ isIdle }) => isIdle) && state.forecast.offers().some(fitsOwn);
+  // An `isIdle` place awaits a late member of a running gang, which would fail without that member.
+  // A framework may not take such room while it has an offer that fits its task.
+  const awaitsAnswer = ({ lacking }: JudgedAccumulation): boolean =>
+    lacking.some(({ isIdle }) => isIdle) && state.forecast.offers().some(isOwnFittingOffer);
   let goneMs: number | undefined;
   const mayUse = ({
     workload,
     record,
     pool,
-    open,
+    lacking,
     group: accumulating,
   }: JudgedAccumulation): boolean =>
     workload.key === group.jobKey ||
@@ -53,10 +60,11 @@ export function splitAccumulations(
       group,
       accumulating,
       pool,
-      // Age takes no room from a running task, and so none from the late part of a gang that runs.
+      // Work that ran whole before the accumulation began may take room to replace a lost task,
+      // but not the room of a running gang's late member.
       isEstablished:
         mustStayUp &&
-        !open.some(({ isIdle }) => isIdle) &&
+        !lacking.some(({ isIdle }) => isIdle) &&
         hasRunWholeSince(own, parseTime(record.since)),
       awaitsOtherRoom: awaitsOtherRoom(accumulating),
       startsByMs: timeOf(record.startsBy),

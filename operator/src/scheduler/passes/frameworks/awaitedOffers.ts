@@ -1,3 +1,17 @@
+/**
+ * Decides which open offers a waiting task must leave to their frameworks. The task *awaits* the
+ * answers to those offers, and a pass may rescind the others for it.
+ *
+ * In its turn a job starts a task at once, but a framework gets an offer, and needs time to answer.
+ * That delay must not cost the framework its room. So a waiting task takes offered room only where
+ * it would have got that room from a job:
+ *
+ * 1. The framework is unlikely to use the offer (`taskSizeFor`).
+ * 2. The task could preempt the tasks that the offer would become.
+ * 3. By guarantees and shares, the task's role would have had a turn before the offer was used up,
+ *    and the framework's task could not reclaim the task at once.
+ */
+
 import {
   type FrameworkId,
   frameworkId,
@@ -33,34 +47,28 @@ import { isExposed } from '../../queue/precedence.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 import type { PlanTools } from '../planTools.ts';
 
-/**
- * In its turn a job starts a task at once, but a framework gets an offer, and needs time to answer.
- * So a waiting task takes offered room only in the cases in which it would have got that room from
- * a job:
- *
- * 1. The framework is unlikely to use the offer (`FrameworkDemand.taskSizeFor`).
- * 2. The task could preempt what the offer would become.
- * 3. By guarantees and shares, its role would have a turn while the offer still had room for it.
- *    It has no turn before a task that could reclaim it at once (`Precedence`).
- */
-
 /** An offer, and the tasks that it would become. */
 interface ExpectedUse {
   readonly offer: Offer;
+  /** The size of one task, and of all tasks that fit into the offer. */
   readonly size: Resources;
   readonly total: Resources;
 }
 
 /** The offers whose answers one task group waits for. */
 export interface AwaitedOffers {
-  /** The search must be repeated, because no change of the cluster announces a decline. */
+  /** When the group must search again. No change of the cluster announces a declined offer. */
   readonly changesAtMs: number;
-  /** Unset if there is none. */
+  /** The awaited offers. Unset if there are none. */
   readonly ids?: ReadonlySet<OfferId>;
+  /** True if an offer exists that is not awaited. */
   readonly mayRescind: (forecast: Forecast) => boolean;
-  /** Returns the agents without such an offer. Unset if there is none. */
+  /** Returns the agents without an awaited offer. Unset if no offer is awaited. */
   readonly otherAgents?: () => ReadonlySet<string>;
-  /** Leaves out the plans that need only such an offer, and the plans that may count on those. */
+  /**
+   * Drops all plans on each agent where a plan without victims would rescind an awaited offer. With
+   * `isWhole` the plans are those of a gang, and are dropped together.
+   */
   readonly beside: (
     plans: readonly PreemptionPlan[],
     isWhole: boolean,
@@ -101,7 +109,7 @@ export function gatherAwaitedOffers(
   };
 }
 
-/** Reads the offers once per forecast. */
+/** Returns, for each pool, what each role is offered and what the offers would become. */
 const offersBy = memoizePair(({ allocation, demands }: PlanTools, forecast: Forecast) => {
   const all = allocation.offers();
   const byPool = Map.groupBy(all, ({ agent }) => poolOf(forecast.agents.get(agent)).name);
@@ -121,38 +129,48 @@ const offersBy = memoizePair(({ allocation, demands }: PlanTools, forecast: Fore
   return { all, pools };
 });
 
+/** Returns the offers that the group may not take. */
 function keptFrom(tools: PlanTools, forecast: Forecast, group: TaskGroup): readonly Offer[] {
   const { all, pools } = offersBy(tools, forecast);
-  const own = group.offer?.framework;
-  if (own !== undefined && tools.demands.get(own)?.isLikelyToStart(group) !== true) return all;
-  const possible = lazy(() => new Set(forecast.agentsFor(group).map(({ id }) => id)));
+  const ownFramework = group.offer?.framework;
+  if (ownFramework !== undefined && !tools.demands.get(ownFramework)?.isLikelyToStart(group))
+    return all;
+  const possibleAgents = lazy(() => new Set(forecast.agentsFor(group).map(({ id }) => id)));
+  // A framework must first answer its own offers that fit the task.
   const kept =
-    own === undefined
+    ownFramework === undefined
       ? []
-      : all.filter((offer) => offer.framework === own && fits(group.resources, offer.resources));
-  const books = isExposed(tools.workloads, tools.allocation.roles(), group) && forecast.shares;
+      : all.filter(
+          (offer) => offer.framework === ownFramework && fits(group.resources, offer.resources),
+        );
+  const mayBeReclaimed = isExposed(tools.workloads, tools.allocation.roles(), group);
+  const shares = mayBeReclaimed ? forecast.shares : undefined;
   for (const { name, offered, expected } of pools.filter((pool) => pool.expected.length > 0)) {
+    // Charge each role for the tasks that its offers would become, instead of the whole offers.
     const tree = tools.allocation.shareTree(name);
     const order = new RoleOrder(withClients(tools, tree, group), group.resources);
     for (const [role, resources] of offered) order.credit(role, resources);
     // Within the group's role, the frameworks are compared instead.
     const holderOf = ({ role, framework }: Offer) =>
       role === group.role ? clientPath(framework) : role;
-    const waiter = clientPath(own ?? JOBS_FRAMEWORK);
+    const waiter = clientPath(ownFramework ?? JOBS_FRAMEWORK);
     for (const { offer, total } of expected) order.charge(holderOf(offer), total);
     for (const { offer, size, total } of expected.toReversed()) {
       const holder = holderOf(offer);
       const tier = tools.demands.get(offer.framework)?.tier ?? 'production';
       const launched = classOf({ ...offer, tier, priority: 0 }, { resources: size, jobUid: '' });
-      const yields =
-        books && ruleOnceStarted(books.in(name), launched, books.classOfWaiting(group));
+      const reclaimRule =
+        shares && ruleOnceStarted(shares.in(name), launched, shares.classOfWaiting(group));
+      // Case 3: whose turn would it be before the framework starts the tasks that are in the way?
       const displaced = displacedBy(tools, group, { offer, size, total });
       order.credit(holder, displaced);
-      const isFirst = order.compare(waiter, holder) < 0 && !yields;
+      const hasTurn = order.compare(waiter, holder) < 0 && !reclaimRule;
       order.charge(holder, displaced);
-      const mayTake = isFirst || ruleFor(group, launched) !== undefined;
-      if (!mayTake || offer.framework === own) kept.push(offer);
-      else if (possible().has(offer.agent)) {
+      // Case 2: `ruleFor` returns the rule by which the group may preempt, if there is one.
+      const mayTake = hasTurn || ruleFor(group, launched) !== undefined;
+      if (!mayTake || offer.framework === ownFramework) kept.push(offer);
+      else if (possibleAgents().has(offer.agent)) {
+        // Judge the remaining offers as if the group had taken this one.
         order.credit(holder, total);
         order.charge(waiter, total);
       }
@@ -161,24 +179,27 @@ function keptFrom(tools: PlanTools, forecast: Forecast, group: TaskGroup): reado
   return kept;
 }
 
-/** Returns the last tasks of an offer, whose room the group's task needs. */
+/** Returns the resources of the offer's tasks that would not fit beside one task of the group. */
 function displacedBy(
   { demands }: PlanTools,
   group: TaskGroup,
   { offer, size, total }: ExpectedUse,
 ) {
   const demand = demands.get(offer.framework);
-  // A framework that has shown no task may only be hoarding.
+  // A framework that has never named or launched a task may only be hoarding, so count one task.
   if (!demand?.hasRequested() && !demand?.statedSize && !demand?.historyOf(offer.role).lastTask)
     return size;
   const beside = copiesIn(subtract(offer.resources, group.resources), size);
   return max(size, subtract(total, times(size, beside)));
 }
 
-/** No role's name begins with a space. */
+/** Names a framework in the tree of roles. No real role's name begins with a space. */
 const clientPath = (framework: FrameworkId) => ` ${framework}` as RolePath;
 
-/** Adds the frameworks of the group's role to the tree, as children of that role. */
+/**
+ * Adds the frameworks of the group's role to the tree, as children of that role with equal weights.
+ * Mezzo's own jobs count as one framework. Negative ids differ from those of all roles.
+ */
 function withClients({ world }: PlanTools, tree: ShareTree, { role }: TaskGroup): ShareTree {
   let id = 0;
   const allocatedTo = (framework: FrameworkId): Resources => {

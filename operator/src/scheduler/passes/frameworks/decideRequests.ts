@@ -1,3 +1,8 @@
+/**
+ * Mezzo does not evict a framework's production tasks to meet another role's guarantee. It can only
+ * ask the framework to stop them. `decideRequests` chooses those tasks.
+ */
+
 import { JOBS_FRAMEWORK } from '../../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../../common/model/job.ts';
 import { poolOf } from '../../../../../common/model/pools.ts';
@@ -62,20 +67,23 @@ export function decideRequests(
   return [];
 }
 
+/** Returns the requests for the first agent of the pool on which they would free enough room. */
 function requestsIn(
   forecast: Forecast,
   { group, sinceMs }: PendingTask,
   { books, pool, nowMs }: { books: ShareBooks; pool: string; nowMs: number },
 ): readonly InverseRequest[] {
   const guarantors = guarantorsOf(books, group, pool);
+  /** Returns the time from which tasks of this role may be asked to stop, or infinity if never. */
   const askedFromMs = ({ role }: Pick<TaskView, 'role'>): number => {
-    const parent = pathAndAncestors(role).find((path) => isWithin(group.role, path));
-    const { reclaim, afterMs, minRunMs } = sharingAt(books.roles, parent);
+    const commonAncestor = pathAndAncestors(role).find((path) => isWithin(group.role, path));
+    const { reclaim, afterMs, minRunMs } = sharingAt(books.roles, commonAncestor);
     const isOwed = reclaim !== 'Never' && guarantors.some((path) => !isWithin(role, path));
     return isOwed ? sinceMs + afterMs + minRunMs : Number.POSITIVE_INFINITY;
   };
   const isAsked = (task: TaskView): boolean =>
     task.framework !== JOBS_FRAMEWORK && task.tier === 'production' && askedFromMs(task) <= nowMs;
+  /** True if the role and its parents keep their guarantees. The task is already removed. */
   const keepsGuarantees = ({ role }: TaskView): boolean =>
     pathAndAncestors(role).every(
       (path) =>
@@ -88,12 +96,13 @@ function requestsIn(
   const kinds = index
     .kinds()
     .filter(({ chargedTier, rank }) => chargedTier === 'production' && askedFromMs(rank) <= nowMs);
-  const hasKind = index.agentsWith(kinds, agents.size);
+  const mayHaveAskedTasks = index.agentsWith(kinds, agents.size);
   let examined = 0;
   for (const agent of forecast.agentsFor(group)) {
     if (poolOf(agent).name !== pool) continue;
-    if (!hasKind(agent.id) || !forecast.tasksOn(agent.id).some(isAsked)) continue;
-    if (++examined > MAX_AGENTS) break;
+    if (!mayHaveAskedTasks(agent.id) || !forecast.tasksOn(agent.id).some(isAsked)) continue;
+    examined += 1;
+    if (examined > MAX_AGENTS) break;
     const tasks = blockingTasks(forecast, group, agent, { isAsked, keepsGuarantees });
     if (tasks === undefined) continue;
     return Array.from(

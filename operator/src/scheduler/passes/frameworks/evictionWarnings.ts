@@ -29,15 +29,16 @@ export class EvictionWarnings {
   /** Inverse offers that ask a framework to stop tasks voluntarily. No eviction follows. */
   requests: readonly InverseRequest[] = [];
   readonly #sources: Sources;
-  #leadsSinceMs: number | undefined;
+  #leaderSinceMs: number | undefined;
 
   constructor(sources: Sources) {
     this.#sources = sources;
   }
 
   /**
-   * True while a victim of the preemption runs whose warning period has not ended. Its other victims
-   * wait too: room may come free in that time, and they would then have been stopped needlessly.
+   * True if the preemption must not evict yet, because a warned victim still runs and its warning
+   * period is not over. The victims without a warning wait too: room may come free in that time,
+   * and they would then have been stopped needlessly.
    */
   delays(record: Preemption): boolean {
     return (
@@ -52,7 +53,7 @@ export class EvictionWarnings {
    * of those victims and the time of the first eviction. Every allocation cycle calls this method.
    */
   list(): readonly InverseRequest[] {
-    this.#leadsSinceMs ??= this.#sources.clock.nowMs();
+    this.#leaderSinceMs ??= this.#sources.clock.nowMs();
     const warnings = openRecordsOf(this.#sources.workloads.preempting())
       .flatMap((record) =>
         this.#warnedBy(record).map(({ framework, agent, resources }) => ({
@@ -86,7 +87,7 @@ export class EvictionWarnings {
    * leader may never have sent the warning.
    */
   #endOf({ startedAt }: Preemption): number {
-    this.#leadsSinceMs ??= this.#sources.clock.nowMs();
-    return Math.max(timeOf(startedAt) ?? 0, this.#leadsSinceMs) + WARNING_MS;
+    this.#leaderSinceMs ??= this.#sources.clock.nowMs();
+    return Math.max(timeOf(startedAt) ?? 0, this.#leaderSinceMs) + WARNING_MS;
   }
 }

@@ -24,7 +24,10 @@ export interface FrameworkParts {
 /** How often Mezzo decides which production tasks to ask frameworks to stop. */
 const REQUESTS_MS = 10_000;
 
-/** Tells frameworks what a preemption pass has decided: by inverse offers, and by offers of held room. */
+/**
+ * Runs after a preemption pass, and tells frameworks what it has decided. An *inverse offer* asks a
+ * framework to give resources back. Room that is held for a framework is offered in one piece.
+ */
 export class FrameworkPasses {
   readonly #tools: PlanTools;
   readonly #parts: FrameworkParts;
@@ -63,11 +66,11 @@ export class FrameworkPasses {
  */
 function splittingOffers(holds: readonly Hold[], offers: readonly Offer[]): readonly OfferId[] {
   const holdsOn = Map.groupBy(holds, ({ agent }) => agent);
-  const isWholeFor = ({ framework, agent, resources }: Offer): boolean =>
+  const isOfHeldRoom = ({ framework, agent, resources }: Offer): boolean =>
     holdsOn
       .get(agent)
       ?.some((hold) => hold.framework === framework && fits(hold.resources, resources)) === true;
-  const served = new Set(offers.filter(isWholeFor).map(({ agent }) => agent));
+  const served = new Set(offers.filter(isOfHeldRoom).map(({ agent }) => agent));
   return offers
     .filter((offer) => holdsOn.has(offer.agent) && !served.has(offer.agent))
     .map(({ id }) => id);
@@ -83,6 +86,7 @@ const MAX_ROLES = 8;
 function gatherRequests(tools: PlanTools): readonly InverseRequest[] {
   const { world, front, shares, clock, holds, allocation } = tools;
   if (world.frameworks.list().length === 0) return [];
+  // `front` lists the waiting tasks, but only the first few of many equal workloads.
   const waiting = front();
   if (waiting.length === 0) return [];
   const roles = allocation.roles();

@@ -21,13 +21,19 @@ const FIRST_MOVED_GUEST = Math.floor(FIRST_SUCCESSOR / 2);
 
 interface Moves {
   readonly state: GatheredState;
+  /** The waiting tasks, and the plan for each, in the same order. */
   readonly tasks: readonly PendingTask[];
   readonly plans: readonly MovePlan[];
+  /** True for a gang, whose plans are stored together or not at all. */
   readonly isWhole: boolean;
+  /** The moves are abandoned if their tasks cannot be stopped by this time. */
   readonly readyByMs: number;
 }
 
-/** Stores moves like preemptions, after the same dry runs. It changes no Pod. */
+/**
+ * A *move* replaces a running task on another agent, to make room for a waiting one. This function
+ * stores the chosen moves like preemptions, after the same dry runs. It changes no Pod.
+ */
 export async function applyMoves(
   tools: PlanTools,
   pass: Pass,
@@ -42,11 +48,12 @@ export async function applyMoves(
     const rescind = moves.flatMap((move) => occupy(forecast, move.group, move.to).rescind);
     rescind.push(...occupy(forecast, group, agent).rescind);
     const stored = moves.map((move) => storedMove(move, numberOf(move)));
-    const which = stored.map(({ pod, to }) => `${pod} to ${to}`).join(', ');
-    const message = `moves ${which} to free capacity on ${agent.id} for ${subjectOf(group.jobKey, task.instance)}`;
+    const routes = stored.map(({ pod, to }) => `${pod} to ${to}`).join(', ');
+    const message = `moves ${routes} to free capacity on ${agent.id} for ${subjectOf(group.jobKey, task.instance)}`;
     const delay = { rescind, awaitsTasks: true, awaitsQuota: true };
     return {
       task,
+      // No dry run yet for a task whose budget allows the eviction only once its replacement runs.
       askedLater: moves.flatMap((move) => (earnsEviction(state.budgets, move) ? move.task : [])),
       plan: { ...delay, agent, victims, rules: [], rule: undefined, quotaRole: undefined },
       move: {

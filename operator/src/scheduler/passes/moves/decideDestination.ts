@@ -1,3 +1,9 @@
+/**
+ * A *move* replaces a running task on another agent, to make room for a waiting one.
+ * `decideDestination` chooses that agent. The replacement either starts first, as an extra instance
+ * (`StartFirst`), or after the task has stopped (`OneByOne`, `StopFirst`).
+ */
+
 import { describeRefusal } from '../../../../../common/explain/vetoes.ts';
 import type { MoveHindrance } from '../../../../../common/model/causes/waitCause.ts';
 import type { AgentId } from '../../../../../common/model/ids.ts';
@@ -25,6 +31,7 @@ export interface Mover extends Mobility {
   readonly task: TaskView;
 }
 
+/** The plan's other tasks: the `earlier` ones have a destination, the `later` ones not yet. */
 interface OtherMovers {
   readonly earlier: readonly (Mover & { readonly to: AllocatorAgent })[];
   readonly later: readonly Mover[];
@@ -50,10 +57,11 @@ export function mayFitElsewhere(forecast: Forecast): (mover: Mover) => boolean {
 }
 
 /**
- * Returns the best agent that has room for a moved task now. The task stays in its pool, so that no
- * share changes, and in the topology domain of its gang. A spreading service that has several agents
- * keeps at least two.
- * Assumes: the forecast has removed the task and the `later` ones, and has placed the `earlier` ones.
+ * Returns the best agent that has room for a moved task now, or else what hinders the move. The
+ * task stays in its pool, so that no share changes, and in the topology domain of its gang. A
+ * spreading service that has several agents keeps at least two. No task moves to a `closed` agent.
+ * Assumes: the forecast has removed the task and the `later` ones, and has placed the `earlier`
+ * ones.
  */
 export function decideDestination(
   forecast: Forecast,
@@ -64,7 +72,7 @@ export function decideDestination(
   const { task, group } = mover;
   const from = forecast.agents.get(task.agent);
   const key = group.gang?.topologyKey;
-  const lends = (agent: AllocatorAgent): boolean => {
+  const lendsEnough = (agent: AllocatorAgent): boolean => {
     const arriving = earlier.flatMap((move) => (move.to === agent ? move.task : []));
     const borrowers = [task, ...arriving, ...forecast.index.stockOn(agent.id).tasks];
     return fits(sumOf(borrowers.map(({ revocable }) => revocable)), agent.revocable);
@@ -77,20 +85,22 @@ export function decideDestination(
     poolOf(agent).name === poolOf(from).name &&
     (key === undefined || agent.attributes[key] === from?.attributes[key]) &&
     fits(group.resources, forecast.hostFor(agent, group).resources) &&
-    (isEmpty(task.revocable) || lends(agent));
+    (isEmpty(task.revocable) || lendsEnough(agent));
   const agents = forecast.agentsFor(group);
   const moved = earlier.filter((move) => move.task.jobUid === task.jobUid);
   const staying = forecast.stayingOf(group.jobUid).map(({ agent }) => agent);
-  const others = new Set([...staying, ...moved.map(({ to }) => to.id)]);
+  const agentsOfPeers = new Set([...staying, ...moved.map(({ to }) => to.id)]);
   const wasSpread = [...staying, ...moved.map((move) => move.task.agent)].some(
     (id) => id !== task.agent,
   );
-  const getsAll = ({ id }: AllocatorAgent) =>
-    group.spread === true && others.size === 1 && others.has(id);
+  const wouldHaveWholeService = ({ id }: AllocatorAgent) =>
+    group.spread === true && agentsOfPeers.size === 1 && agentsOfPeers.has(id);
+  // The first difference decides, and less is better: the Pod's preferences, unused devices,
+  // spreading, the role's reserved room, the fit of devices, and the room that is left over.
   const rankOf = (agent: AllocatorAgent) => [
     -(forecast.contextOf(group).rules?.nodePoints(agent.id) ?? 0),
     forecast.unusedDevicesOn(agent.id, group),
-    Number(getsAll(agent)),
+    Number(wouldHaveWholeService(agent)),
     -forecast.reservedPartOn(agent, group),
     ...forecast.deviceFitOn(agent, group),
     leftOver(forecast.hostFor(agent, group), group),
@@ -98,20 +108,29 @@ export function decideDestination(
   forecast.visits += agents.length;
   const ranked = sortAgents(agents.filter(isCandidate), rankOf);
   let closest: MoveHindrance = { kind: 'noPlace', detail: task.key };
-  const best = ranked.find((agent) => {
+  let best: AllocatorAgent | undefined;
+  for (const agent of ranked) {
     const hindrance: MoveHindrance | undefined =
       hindranceOn(forecast, mover, agent, later) ??
-      (wasSpread && getsAll(agent) ? { kind: 'oneAgent', detail: task.key } : undefined);
+      (wasSpread && wouldHaveWholeService(agent)
+        ? { kind: 'oneAgent', detail: task.key }
+        : undefined);
+    if (hindrance === undefined && !isInTheWayOn(agent)) {
+      best = agent;
+      break;
+    }
+    // Report the first hindrance that says more than `noPlace`.
     if (hindrance && closest.kind === 'noPlace') closest = hindrance;
-    return hindrance === undefined && !isInTheWayOn(agent);
-  });
+  }
   forecast.forget(group);
   return best ?? closest;
 }
 
 /**
- * The replacement must wait for no other task. If it starts first, it must fit beside the old one.
- * If its job moves one by one, the job's `later` movers still run, and may be those that it must be near.
+ * Returns what keeps the replacement from starting on the agent without a wait. It must fit twice:
+ * once all moves are done, and beside the tasks that still run when it starts. Those are the
+ * agent's terminating tasks, the old task with `StartFirst`, and the job's `later` movers with
+ * `OneByOne`.
  */
 function hindranceOn(
   forecast: Forecast,
@@ -120,13 +139,13 @@ function hindranceOn(
   later: readonly Mover[],
 ): MoveHindrance | undefined {
   const startsFirst = order === 'StartFirst';
-  const inTheEnd = obstacleOn(forecast, group, agent);
+  const afterAllMoves = obstacleOn(forecast, group, agent);
   const siblings = later.flatMap((other) =>
     order === 'OneByOne' && other.task.jobUid === task.jobUid ? other.task : [],
   );
   const running = [...forecast.leavingFrom(agent.id), ...siblings, ...(startsFirst ? [task] : [])];
   for (const other of running) forecast.toggle(other);
-  const obstacle = inTheEnd ?? obstacleOn(forecast, group, agent);
+  const obstacle = afterAllMoves ?? obstacleOn(forecast, group, agent);
   for (const _other of running) forecast.undo();
   if (obstacle?.limitOf !== undefined)
     return { kind: 'limit', detail: `${task.key} ${describeRefusal(obstacle)}` };

@@ -12,13 +12,18 @@ const REMEMBERED_MS = 3_600_000;
 export interface MovePause {
   /** Set while no task moves for the workload. */
   readonly why?: WaitCause | undefined;
-  /** The workloads whose replacements have failed. */
+  /** The workloads whose replacement Pods have failed. Their tasks are not moved again. */
   readonly spared: readonly string[];
-  /** The uids of the Pods in abandoned moves. One that still runs has not moved, and may move now. */
+  /** The uids of the Pods in abandoned moves. Such an attempt does not count as the Pod's move. */
   readonly tried: readonly string[];
 }
 
-/** Limits the attempts of a workload. One that may preempt does so in the first pause. */
+/**
+ * Mezzo may move running tasks to other agents, to make room for a waiting workload. This function
+ * limits how often that is tried, given the waiting workload's records. After an abandoned move,
+ * nothing moves for a minute, in which the workload may preempt instead. After three abandoned
+ * moves within an hour, nothing moves until the first of them is an hour old.
+ */
 export function decideMovePause(records: readonly Preemption[], nowMs: number): MovePause {
   const endOf = ({ finishedAt }: Preemption): number => timeOf(finishedAt) ?? 0;
   const failed = records
@@ -32,8 +37,11 @@ export function decideMovePause(records: readonly Preemption[], nowMs: number): 
   const tried = failed.flatMap(({ moves = [] }) => moves.map(({ uid }) => uid));
   const [last] = failed;
   if (last === undefined) return { spared, tried };
-  const limiting = failed[MAX_ATTEMPTS - 1];
-  const untilMs = Math.max(endOf(last) + PAUSE_MS, limiting ? endOf(limiting) + REMEMBERED_MS : 0);
+  const thirdLast = failed[MAX_ATTEMPTS - 1];
+  const untilMs = Math.max(
+    endOf(last) + PAUSE_MS,
+    thirdLast ? endOf(thirdLast) + REMEMBERED_MS : 0,
+  );
   if (nowMs >= untilMs) return { spared, tried };
   return { spared, tried, why: { code: 'MovesPaused', untilMs, lastEnd: last.message } };
 }

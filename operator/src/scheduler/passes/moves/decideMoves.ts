@@ -1,3 +1,12 @@
+/**
+ * A waiting task may fit nowhere although the cluster has enough free room in total. For example,
+ * it needs 4 CPUs, and two agents have 2 free CPUs each. If a task of 2 CPUs *moves* from one of
+ * them to the other, the waiting task fits. `decideMoves` searches for such moves.
+ *
+ * The search tries things out in the `Forecast`, a model of the cluster: `toggle` removes a running
+ * task or puts it back, `place` adds a task, and `visits` counts the effort.
+ */
+
 import type { MoveHindrance } from '../../../../../common/model/causes/waitCause.ts';
 import { MOVE_HINDRANCES, type WaitCause } from '../../../../../common/model/causes/waitCause.ts';
 import type { AgentId } from '../../../../../common/model/ids.ts';
@@ -36,7 +45,7 @@ export interface MoveQuestion {
   readonly whole?: Whole | undefined;
   /** Returns undefined for a task that may not move. */
   readonly moverOf: (task: TaskView) => Mover | undefined;
-  /** Completes a sentence about such a task. */
+  /** Says why a task may not move, as in "may not move while it is not ready". */
   readonly whyFixed: (task: TaskView) => string | undefined;
   /** The agents to which no task may move. */
   readonly closed: ReadonlySet<AgentId>;
@@ -76,11 +85,14 @@ export function decideMoves(state: PreemptionState, question: MoveQuestion): Mov
     .flatMap((domain) => search.planIn(domain) ?? [])
     .sort((left, right) => compareDamage(left.damage, right.damage));
   for (const group of groups) forecast.forget(group);
-  if (best === undefined) return { plans: [], why: closestHindrance(search.met) };
+  if (best === undefined) return { plans: [], why: closestHindrance(search.hindrances) };
   return { plans: best.plans.some(({ moves }) => moves.length > 0) ? best.plans : [] };
 }
 
-/** Fewer tasks do less damage. Among equals, tasks that lose no work or availability do. */
+/**
+ * Ranks a set of moves in the format of a preemption's `Damage`, whose other criteria are 0 here.
+ * Fewer tasks are better. Among equals, so are fewer tasks that stop before they are replaced.
+ */
 const damageOf = (movers: readonly Mover[]): Damage => [
   ...Array.from({ length: COUNT }, () => 0),
   movers.length,
@@ -105,7 +117,8 @@ class MoveSearch {
   readonly #question: MoveQuestion;
   readonly #maxVisits: number;
   readonly #mayFitElsewhere: (mover: Mover) => boolean;
-  readonly met: MoveHindrance[] = [];
+  /** What has hindered each failed attempt. */
+  readonly hindrances: MoveHindrance[] = [];
   /** The plans in the present domain, which the forecast includes. */
   #plans: MovePlan[] = [];
 
@@ -121,6 +134,10 @@ class MoveSearch {
     return this.#plans.flatMap(({ moves }) => moves);
   }
 
+  /**
+   * Plans for the instances one after another, within one topology domain. A gang needs a plan for
+   * each member. Other work stops at the first instance that has no plan, or needs no move.
+   */
   planIn(domain: readonly AllocatorAgent[]) {
     const { groups, whole } = this.#question;
     const undo: (() => void)[] = [];
@@ -138,7 +155,7 @@ class MoveSearch {
     return { plans: this.#plans, damage };
   }
 
-  /** The first part of a gang chooses the domain, and decides where the other parts may run. */
+  /** A gang's first part stays in `domain`. Its agent decides where the other parts may run. */
   #planAmong(group: TaskGroup, domain: readonly AllocatorAgent[]): MovePlan | undefined {
     const [first] = this.#plans;
     const domains =
@@ -152,6 +169,7 @@ class MoveSearch {
     return undefined;
   }
 
+  /** Returns an agent that has room already, or else the agent whose moves do the least damage. */
   #planFor(group: TaskGroup, domain: ReadonlySet<AllocatorAgent>): MovePlan | undefined {
     const { forecast } = this.#state;
     const agents = this.#mostFreeFirst(group, domain);
@@ -161,12 +179,13 @@ class MoveSearch {
     let best: MovePlan | undefined;
     let compared = 0;
     for (const agent of agents.filter((each) => !targets.has(each))) {
-      if (best !== undefined && ++compared > MAX_AGENTS_COMPARED) break;
+      if (best !== undefined) compared += 1;
+      if (compared > MAX_AGENTS_COMPARED) break;
       if (forecast.visits >= this.#maxVisits) {
-        this.met.push({ kind: 'tooLong' });
+        this.hindrances.push({ kind: 'tooLong' });
         break;
       }
-      const moves = this.#clear(agent, group, best && damageOf(best.moves));
+      const moves = this.#movesToFree(agent, group, best && damageOf(best.moves));
       if (moves !== undefined) best = { group, agent, moves };
     }
     return best;
@@ -186,12 +205,16 @@ class MoveSearch {
     return sortAgents(agents, rankOf);
   }
 
-  /** Returns moves that make room for the group on the agent, if they do less damage than `bound`. */
-  #clear(agent: AllocatorAgent, group: TaskGroup, bound: Damage | undefined) {
+  /**
+   * Returns moves that make room for the group on the agent, if they do less damage than `bound`.
+   * It chooses tasks as preemption chooses victims, and then looks for their new agents. If a task
+   * finds none, it chooses again without that task.
+   */
+  #movesToFree(agent: AllocatorAgent, group: TaskGroup, bound: Damage | undefined) {
     const { forecast } = this.#state;
     const movers = new Map(this.#moversOn(agent, group).map((mover) => [mover.task, mover]));
     const among = (tasks: readonly TaskView[]) => tasks.flatMap((task) => movers.get(task) ?? []);
-    const placeless = new Set<TaskView>();
+    const stuckTasks = new Set<TaskView>();
     while (movers.size > 0) {
       const { best } = searchVictims({
         forecast,
@@ -204,23 +227,32 @@ class MoveSearch {
       });
       if (best === undefined) return undefined;
       const excess = this.#excessOf(best.victims);
-      if (excess !== undefined) return void this.met.push(excess);
+      if (excess !== undefined) {
+        this.hindrances.push(excess);
+        return undefined;
+      }
       const { moves, stuck } = this.#relocate(among(best.victims), agent, group);
       if (stuck === undefined) return moves;
       movers.delete(stuck.task);
-      // Without this task, a budget may be what keeps the room from coming free.
-      if (this.#moversOn(agent, group, placeless.add(stuck.task)).length === 0) break;
+      stuckTasks.add(stuck.task);
+      // Check the remaining tasks again. If they free too little, that notes the hindrance.
+      if (this.#moversOn(agent, group, stuckTasks).length === 0) break;
     }
     return undefined;
   }
 
-  /** Tasks that stop one by one each use the same allowance of their budget. */
+  /**
+   * Returns the PodDisruptionBudget that the task's move uses up. Tasks that stop one by one use
+   * the same allowance in turn, and an extra instance that starts first adds an allowance.
+   */
   readonly #limitOf = (task: TaskView) => {
-    const [{ budgets }, mover] = [this.#state, this.#question.moverOf(task)];
+    const { budgets } = this.#state;
+    const mover = this.#question.moverOf(task);
     const isFree = mover && (mover.order === 'OneByOne' || earnsEviction(budgets, mover));
     return isFree ? undefined : budgets.limitOf(task.pod);
   };
 
+  /** Returns a hindrance if these further moves are too many, or more than a budget allows. */
   #excessOf(tasks: readonly TaskView[]): MoveHindrance | undefined {
     const all = [...this.#moves.map(({ task }) => task), ...tasks];
     if (tasks.length > MAX_MOVED_PER_INSTANCE || all.length > MAX_MOVED) return { kind: 'tooMany' };
@@ -229,41 +261,47 @@ class MoveSearch {
     return excess && { kind: 'budget', detail: this.#limitOf(excess)?.cause };
   }
 
-  /** Returns the tasks that could leave the agent, or none if they would free too little. */
+  /**
+   * Returns the tasks that could leave the agent. It rules tasks out for one kind of hindrance
+   * after another. As soon as the rest would free too little, it notes that hindrance and returns
+   * none. No task has the kind `noRoom`, so the first round asks whether moving all tasks would
+   * suffice.
+   */
   #moversOn(
     agent: AllocatorAgent,
     group: TaskGroup,
-    placeless?: ReadonlySet<TaskView>,
+    stuckTasks?: ReadonlySet<TaskView>,
   ): readonly Mover[] {
     const { forecast } = this.#state;
     const { resources: free } = forecast.hostFor(agent, group);
     let tasks = forecast
       .tasksOn(agent.id)
-      .map((task) => ({ task, hindrance: this.#hindranceOf(task, group, placeless?.has(task)) }));
+      .map((task) => ({ task, hindrance: this.#hindranceOf(task, group, stuckTasks?.has(task)) }));
     forecast.visits += tasks.length;
     for (const kind of ['noRoom', 'fixed', 'noPlace', 'budget'] as const) {
       const hindered = tasks.filter(({ hindrance }) => hindrance?.kind === kind);
       tasks = tasks.filter(({ hindrance }) => hindrance?.kind !== kind);
       const room = sumOf([free, ...tasks.map(({ task }) => task.resources)]);
-      const [lacking] =
-        Object.entries(group.resources).find(([name, needed]) => amountOf(room, name) < needed) ??
-        [];
-      if (lacking === undefined) continue;
+      const shortage = Object.entries(group.resources).find(
+        ([name, needed]) => amountOf(room, name) < needed,
+      );
+      if (shortage === undefined) continue;
+      const [lacking] = shortage;
       const inTheWay = hindered.find(({ task }) => amountOf(task.resources, lacking) > 0);
-      this.met.push(inTheWay?.hindrance ?? { kind });
+      this.hindrances.push(inTheWay?.hindrance ?? { kind });
       return [];
     }
     return tasks.flatMap(({ task }) => this.#question.moverOf(task) ?? []);
   }
 
-  #hindranceOf(task: TaskView, group: TaskGroup, isPlaceless = false): MoveHindrance | undefined {
+  #hindranceOf(task: TaskView, group: TaskGroup, isStuck = false): MoveHindrance | undefined {
     const { forecast, budgets } = this.#state;
     const mover = this.#question.moverOf(task);
     if (!mover || forecast.anchors?.has(task, group)) {
       const why = this.#question.whyFixed(task) ?? 'may not move now';
       return { kind: 'fixed', detail: `${task.key} ${why}` };
     }
-    if (isPlaceless || !this.#mayFitElsewhere(mover)) return { kind: 'noPlace', detail: task.key };
+    if (isStuck || !this.#mayFitElsewhere(mover)) return { kind: 'noPlace', detail: task.key };
     const limit = budgets.limitOf(task.pod);
     return limit?.left === 0 && !earnsEviction(budgets, mover)
       ? { kind: 'budget', detail: limit.cause }
@@ -278,6 +316,7 @@ class MoveSearch {
   #blocks(move: PlannedMove, agent: AllocatorAgent, group: TaskGroup): boolean {
     const { forecast } = this.#state;
     const placed = forecast.place(move.group, move.to);
+    // `reach` says where the tasks that cause the obstacle can be: in a domain, or anywhere.
     const reach = obstacleOn(forecast, group, agent)?.reach;
     forecast.unplace(placed);
     forecast.visits += 1;
@@ -302,7 +341,7 @@ class MoveSearch {
       const isInTheWayOn = (to: AllocatorAgent) => this.#blocks({ ...mover, to }, agent, group);
       const to = decideDestination(forecast, mover, closed, { ...others, isInTheWayOn });
       if ('kind' in to) {
-        this.met.push(to);
+        this.hindrances.push(to);
         stuck = mover;
         break;
       }
@@ -316,10 +355,10 @@ class MoveSearch {
   }
 }
 
-/** Returns the hindrance of the attempt that came closest to a move. */
-function closestHindrance(met: readonly MoveHindrance[]): WaitCause | undefined {
+/** Returns the hindrance that came closest to a move: the last in `MOVE_HINDRANCES`. */
+function closestHindrance(hindrances: readonly MoveHindrance[]): WaitCause | undefined {
   const hindrance = MOVE_HINDRANCES.flatMap(
-    (kind) => met.find((each) => each.kind === kind) ?? [],
+    (kind) => hindrances.find((each) => each.kind === kind) ?? [],
   ).at(-1);
   return hindrance && { code: 'NoMoveHelps', hindrance };
 }

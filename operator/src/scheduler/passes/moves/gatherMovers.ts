@@ -1,3 +1,13 @@
+/**
+ * Mezzo may *move* a running task, which means to replace it on another agent, to make room for a
+ * waiting one. This file says which tasks may move now (`gatherMovers`), and why the others may
+ * not.
+ *
+ * A move has one of three orders. With `StartFirst`, the replacement is ready before the task
+ * stops. With `OneByOne`, the task stops first, but only while all its peers are ready. With
+ * `StopFirst`, it stops without a condition.
+ */
+
 import { GUEST_SETTING } from '../../../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../../../common/model/memo.ts';
@@ -26,7 +36,7 @@ export const REST_MS = 3_600_000;
 /** Claims are not watched, so one search reads those of at most this many tasks. */
 const MAX_CLAIM_READS = 32;
 
-/** The limits that a Pod's claims put on its replacement. */
+/** The limits that a Pod's claims of volumes and devices put on its replacement. */
 export interface MovedClaims extends Pick<TaskGroup, 'constraints'> {
   /** True if the replacement cannot use a claim while the Pod runs. */
   readonly isExclusive: boolean;
@@ -60,7 +70,10 @@ export const hasSpare = (world: World, { minAvailable = 0 }: Workload, task: Tas
 
 const INCOMPLETE = 'may not move while its job is incomplete or is updated';
 
-/** Returns undefined if the task's owner is complete and at rest, and can do without one task for a while. */
+/**
+ * Returns why the task may not stop before it is replaced. Returns undefined if all Pods of its
+ * owner are ready and of one revision, and the owner can do without one of them for a while.
+ */
 export function whyNoneMayStop(
   { world, clock }: Pick<Sources, 'world' | 'clock'>,
   workload: Workload,
@@ -72,11 +85,11 @@ export function whyNoneMayStop(
   );
   const isAlike = (pod: Pod) =>
     workload.gang !== undefined || revisionOf(pod) === revisionOf(task.pod);
-  const isAtRest =
+  const isSteady =
     workload.pending.length === 0 &&
     lost.every((pod) => isReplaced(pod, peers, workload)) &&
     peers.every((pod) => isReady(taskViewOf(pod)) && isAlike(pod));
-  if (!isAtRest) return INCOMPLETE;
+  if (!isSteady) return INCOMPLETE;
   if (peers.length <= (workload.minAvailable ?? 0))
     return 'may not move, because its job would fall below sla.minAvailable';
   if (!task.pod.guest || peers.length > 1 || workload.mobilityOf?.(task)?.mayBeLast)
@@ -86,7 +99,10 @@ export function whyNoneMayStop(
     : `may not move, because it is the only replica; ${GUEST_SETTING.movable}: "true" on its template allows that`;
 }
 
-/** A lost or stuck Pod may exist for good. Some owners, such as a StatefulSet, wait until it is gone. */
+/**
+ * True if a Pod that is lost with its node, or stuck terminating, has been replaced. Such a Pod may
+ * exist for good, and some owners, such as a StatefulSet, replace it only once it is gone.
+ */
 function isReplaced(lost: Pod, peers: readonly Pod[], { gang }: Workload): boolean {
   return lost.guest && !ownerKindOf(lost.guest.owner).succession.isNumbered
     ? peers.length >= (gang?.minCount ?? 0)
@@ -101,7 +117,7 @@ export async function gatherMovedClaims(
   const load = ({ agent }: TaskView) => world.pods.byIndex('node', agent).length;
   const tasks = world.pods
     .list()
-    .flatMap((pod) => (hasClaims(pod) && chargedTaskOf(pod)) || [])
+    .flatMap((pod) => (hasClaims(pod) ? (chargedTaskOf(pod) ?? []) : []))
     .filter((task) => isReady(task) && workloads.get(task.jobKey ?? '')?.mobilityOf?.(task))
     .sort((left, right) => load(left) - load(right))
     .slice(0, MAX_CLAIM_READS);
@@ -142,8 +158,9 @@ export function gatherMovers(
       return { why: `may not move (see ${setting} in docs/concepts/large-pods.md)` };
     }
     if (!isReady(task)) return { why: 'may not move while it is not ready' };
-    const rest = restOf(recentMovesOf(workload, clock.nowMs()), task, tried);
-    if (rest) return { why: `may not move again before ${isoTime(parseTime(rest.at) + REST_MS)}` };
+    const recent = moveThatDelays(recentMovesOf(workload, clock.nowMs()), task, tried);
+    if (recent)
+      return { why: `may not move again before ${isoTime(parseTime(recent.at) + REST_MS)}` };
     if (busy.has(workload.key))
       return { why: 'may not move now, because its job is in another move, or one has failed' };
     const why = whyNotNow(workload, mover);
@@ -152,21 +169,20 @@ export function gatherMovers(
   return { moverOf: (task) => read(task).mover, whyFixed: (task) => read(task).why };
 }
 
-/**
- * Returns the move after which a task rests. A workload also rests while its status could not record
- * the moves of one more search.
- */
-function restOf(recent: readonly RecentMove[], task: TaskView, tried: MovePause['tried']) {
+/** Returns the recent move that keeps the task from moving until `REST_MS` after it, if any. */
+function moveThatDelays(recent: readonly RecentMove[], task: TaskView, tried: MovePause['tried']) {
+  // A task whose move was abandoned has not moved.
   const made = tried.includes(task.pod.metadata.uid ?? '') ? [] : recent;
   // A job may give the name to an unrelated task. A guest of the same name is the moved one.
   const isNamed = ({ pod, at }: RecentMove) =>
     pod === task.key && (task.pod.guest !== undefined || task.createdAtMs <= parseTime(at));
-  return (
-    made.findLast((move) => isNamed(move) || move.instance === task.instance) ??
-    recent.at(MAX_MOVED - MAX_RECENT_MOVES - 1)
-  );
+  const own = made.findLast((move) => isNamed(move) || move.instance === task.instance);
+  // The status must have space for the moves of one more search, or else old entries must expire.
+  const excess = recent.length + MAX_MOVED - MAX_RECENT_MOVES;
+  return own ?? recent[excess - 1];
 }
 
+/** Returns how the task would move, or undefined if its workload or its claims forbid a move. */
 function moverOf(workload: Workload, task: TaskView, claims: ClaimsByTask): Mover | undefined {
   const mobility = workload.mobilityOf?.(task);
   if (mobility === undefined) return undefined;
@@ -174,10 +190,10 @@ function moverOf(workload: Workload, task: TaskView, claims: ClaimsByTask): Move
   if (!hasClaims(task.pod)) return { ...mobility, task, group };
   const own = claims.get(task.key);
   if (own === undefined) return undefined;
+  const mustStopFirst = own.isExclusive && mobility.order === 'StartFirst';
   return {
     ...mobility,
-    ...(own.isExclusive &&
-      mobility.order === 'StartFirst' && { order: 'OneByOne', keepsNumber: true }),
+    ...(mustStopFirst && { order: 'OneByOne', keepsNumber: true }),
     task,
     group: { ...group, constraints: [...group.constraints, ...own.constraints] },
   };

@@ -40,20 +40,26 @@ export interface MoveOptions {
   readonly readClaims: ClaimReader;
 }
 
-/** The time in which all tasks of a move must be stopped. It is short if a preemption may follow. */
+/** The time in which a move must be ready to stop its tasks. Short if a preemption may follow. */
 export const PATIENCE_MS = { usual: 600_000, beforePreemption: 120_000 };
-/** The time between two searches of a workload. Without a change, only a task's rest can end. */
+/**
+ * The time between two searches of a workload, by whether the cluster has changed. Without a
+ * change, a search can succeed only because a recently moved task may move again.
+ */
 const RETRY_MS = { changed: 5_000, unchanged: 60_000 };
 
+/** One search for moves for a waiting workload. */
 interface Search {
+  /** The version of the cluster, which increases with each relevant change. */
   readonly version: number;
   readonly atMs: number;
   readonly mayPreempt: boolean;
+  /** Why no task moves. */
   why?: WaitCause | undefined;
 }
 
 /**
- * Makes room by moving tasks to other agents.
+ * Makes room for a waiting workload, the *waiter*, by replacing running tasks on other agents.
  *
  * 1. `begin` chooses the tasks and their new agents (`decideMoves`), and stores a record in the phase
  *    Intended. The record holds the room of the waiting instance, and each new place.
@@ -68,7 +74,7 @@ export class MovePasses {
   readonly #options: MoveOptions;
   /** The last search of each waiting workload. */
   readonly #searches = new Map<string, Search>();
-  /** Maps the uid of each Pod in an open move to that move, as its workload may last have seen it. */
+  /** The unfinished moves that the moved workloads may know of, by the uid of the Pod. */
   #moving = new Map<string, TaskMove>();
 
   constructor(tools: PlanTools, options: MoveOptions) {
@@ -97,8 +103,9 @@ export class MovePasses {
   }
 
   /**
-   * Call it after the searches of a pass, with the `waiters` from before them. A waiting task that may
-   * take the new place of a moved task has then done so, while that task still runs.
+   * Advances or abandons the moves of these waiters. Call it after the preemption searches of a
+   * pass, with the `waiters` from before them. If a waiting task may take the room that is held for
+   * a moved task, it has then done so, and the move is abandoned before its task is stopped.
    */
   async review(pass: Pass, waiters: Iterable<string>): Promise<void> {
     await tryEach(waiters, async (key) => {
@@ -107,12 +114,16 @@ export class MovePasses {
     });
   }
 
-  /** Searches for moves for a tier's workloads, before they may preempt. `follow` awaits the writes. */
+  /**
+   * Searches for moves for a tier's workloads, before they may preempt. It does not await the
+   * writes of the moves, but passes each to `follow`.
+   */
   async begin(pass: Pass, tier: Tier, version: number, follow: (write: Promise<void>) => void) {
     const { backlogs } = this.#tools.scheduler;
     const due = headsFirst(this.#due(pass, tier, version), (key) => backlogs.of(key));
-    // A member that finds moves leaves its backlog. One that finds none has searched for all.
-    const failed = new Map<Backlog | undefined, Search>();
+    // A backlog is a set of equal workloads. One that finds moves leaves its backlog. If one finds
+    // none, the others would find none either, and only copy its reason.
+    const lastOfBacklog = new Map<Backlog | undefined, Search>();
     const claims = lazy(() => pass.call(gatherMovedClaims(this.#tools, this.#options.readClaims)));
     const maxVisits = pass.visits + MAX_MOVE_VISITS;
     await tryEach(due, async (next) => {
@@ -124,14 +135,14 @@ export class MovePasses {
       const search: Search = { version, atMs: nowMs, mayPreempt, why: this.whyNot(group.jobKey) };
       this.#searches.set(group.jobKey, search);
       if (!mayPreempt && nowMs < sinceMs + this.#options.afterMs) return;
-      const equal = failed.get(backlogs.of(group.jobKey));
-      if (equal) this.#explain(group, search, equal.why);
+      const failed = lastOfBacklog.get(backlogs.of(group.jobKey));
+      if (failed) this.#noteWhyNot(group, search, failed.why);
       else follow(this.#tryToMove(pass, next, search, await claims()));
-      if (backlogs.of(group.jobKey)) failed.set(backlogs.of(group.jobKey), search);
+      if (backlogs.of(group.jobKey)) lastOfBacklog.set(backlogs.of(group.jobKey), search);
     });
   }
 
-  #explain({ jobKey }: TaskGroup, last: Search, why: WaitCause | undefined): void {
+  #noteWhyNot({ jobKey }: TaskGroup, last: Search, why: WaitCause | undefined): void {
     if (!equalJson(why, last.why)) this.#tools.workloads.get(jobKey)?.requestReport();
     last.why = why;
   }
@@ -142,7 +153,8 @@ export class MovePasses {
     const moving = new Map(openMoves(workloads).map(({ move }) => [move.uid, move]));
     for (const [uid, move] of [...this.#moving, ...moving]) {
       if (moving.has(uid) === this.#moving.has(uid)) continue;
-      const [workload, old] = [workloads.get(move.job), oldTaskOf(world, move)];
+      const workload = workloads.get(move.job);
+      const old = oldTaskOf(world, move);
       workload?.requestReport();
       if (moving.has(uid) || !workload || !old || isLeaving(old)) continue;
       const note = `${move.pod} stays on ${move.from}, because its move was given up`;
@@ -154,8 +166,8 @@ export class MovePasses {
   }
 
   /**
-   * Returns a function that predicts the moves for `tasks` instances, if one more starts on each agent
-   * in `besides`. It changes nothing.
+   * For `mezzo what-if`: returns a function that predicts the moves for `tasks` instances, if one
+   * more instance starts on each agent in `besides`. It changes nothing.
    */
   async proposer() {
     const tools = this.#tools;
@@ -177,7 +189,7 @@ export class MovePasses {
     };
   }
 
-  /** Returns the contenders that should search now. The one that has not for longest comes first. */
+  /** Returns the waiting groups that should search now, the one with the oldest search first. */
   #due(pass: Pass, tier: Tier, version: number): readonly Contender[] {
     const { clock, holds, scheduler } = this.#tools;
     const nowMs = clock.nowMs();
@@ -188,13 +200,13 @@ export class MovePasses {
       if (group.tier !== tier || contender.stopsNothing || served.has(group.jobKey)) return false;
       if (group.offer?.isGuess) return false;
       if ((scheduler.rejectionOf(group.jobKey)?.retryAtMs ?? 0) > nowMs) return false;
-      const [last, fromMs] = [lastOf(contender), sinceMs + this.#options.afterMs];
-      if (last === undefined || (last.atMs < fromMs && fromMs <= nowMs)) return true;
-      // A workload that is still too young searches as soon as it may preempt.
-      if (nowMs < fromMs && !last.mayPreempt) return true;
-      return (
-        Math.abs(nowMs - last.atMs) >= RETRY_MS[last.version === version ? 'unchanged' : 'changed']
-      );
+      const last = lastOf(contender);
+      const mayMoveFromMs = sinceMs + this.#options.afterMs;
+      if (last === undefined || (last.atMs < mayMoveFromMs && mayMoveFromMs <= nowMs)) return true;
+      // Until then, check in each pass whether the workload may preempt, which allows moves too.
+      if (nowMs < mayMoveFromMs && !last.mayPreempt) return true;
+      const retryMs = last.version === version ? RETRY_MS.unchanged : RETRY_MS.changed;
+      return Math.abs(nowMs - last.atMs) >= retryMs;
     };
     return pass
       .contenders()
@@ -205,12 +217,13 @@ export class MovePasses {
       );
   }
 
-  /** Decides at once. If no move is made although other tasks are in the way, notes the reason. */
+  /** Searches for moves before its first `await`, and stores them or notes why there are none. */
   async #tryToMove(pass: Pass, next: Contender, last: Search, claims: ClaimsByTask): Promise<void> {
-    const [tools, { group }] = [this.#tools, next.tasks[0]];
+    const tools = this.#tools;
+    const { group } = next.tasks[0];
     const records = tools.workloads.get(group.jobKey)?.records.preemptions ?? [];
     const { why, ...earlier } = decideMovePause(records, last.atMs);
-    if (why !== undefined) return this.#explain(group, last, why);
+    if (why !== undefined) return this.#noteWhyNot(group, last, why);
     const search = () => {
       const state = pass.state();
       const waiting = withoutPlace(
@@ -225,19 +238,20 @@ export class MovePasses {
       return { ...decision, state, tasks, isWhole: whole !== undefined };
     };
     const first = search();
-    if (first.plans.length === 0) return this.#explain(group, last, first.why);
+    if (first.plans.length === 0) return this.#noteWhyNot(group, last, first.why);
     // Other work may have run since the pass read the cluster.
     pass.refresh();
     const found = search();
-    if (found.plans.length === 0) return this.#explain(group, last, undefined);
+    if (found.plans.length === 0) return this.#noteWhyNot(group, last, undefined);
     const readyByMs = last.atMs + PATIENCE_MS[last.mayPreempt ? 'beforePreemption' : 'usual'];
     const { refusal, isOutdated } = await applyMoves(tools, pass, { ...found, readyByMs });
     // Without a new search, the workload would preempt where a move suffices.
     if (isOutdated) this.#searches.delete(group.jobKey);
     const hindrance = { kind: 'budget', detail: refusal } as const;
-    this.#explain(group, last, refusal ? { code: 'NoMoveHelps', hindrance } : undefined);
+    this.#noteWhyNot(group, last, refusal ? { code: 'NoMoveHelps', hindrance } : undefined);
   }
 
+  /** Calls `decideMoves`, but keeps it out of the room that other workloads are accumulating. */
   #decide(
     state: GatheredState,
     group: TaskGroup,
@@ -254,7 +268,7 @@ export class MovePasses {
     const others = accumulated.accumulations.filter(
       ({ workload }) => workload.key !== group.jobKey,
     );
-    const closed = new Set(others.flatMap(({ open }) => open.map(({ hold }) => hold.agent)));
+    const closed = new Set(others.flatMap(({ lacking }) => lacking.map(({ hold }) => hold.agent)));
     const { kept } = splitAccumulations(this.#tools, state, group);
     return accumulated.beside(kept, () => decideMoves(state, { ...question, closed }));
   }

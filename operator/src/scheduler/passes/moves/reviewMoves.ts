@@ -1,3 +1,10 @@
+/**
+ * A *move* replaces a running task on another agent, to make room for a waiting workload, the
+ * *waiter*. The waiter's status stores the move in a preemption record. In the phase `Intended` the
+ * new room is held and prepared, and in the phase `Evicting` the old task is stopped.
+ * `maySafelyStop` shows the three orders in which the old and the new task can take turns.
+ */
+
 import { parseTime } from '../../../../../common/model/timestamps.ts';
 import { MAX_RECENT_MOVES } from '../../../../../common/schema/crd/moves.ts';
 import { isNodeReady } from '../../../capacity/agents.ts';
@@ -37,7 +44,9 @@ const OWN_FAILURES: ReadonlySet<EndCause | undefined> = new Set([
 ]);
 
 interface Failure {
+  /** Completes a sentence about the waiting instance. */
   readonly why: string;
+  /** Set to `REPLACEMENT_FAILED` if the moved workload should be left alone in the next attempts. */
   readonly reason?: string;
 }
 
@@ -47,7 +56,8 @@ interface Failure {
  */
 export async function reviewMoves(tools: PlanTools, pass: Pass, waiter: Workload): Promise<void> {
   const open = openPreemptions(tools.workloads, waiter.key).filter(({ moves }) => moves);
-  for (const records of waiter.gang ? [open] : open.map((record) => [record])) {
+  const units = waiter.gang ? [open] : open.map((record) => [record]);
+  for (const records of units) {
     const failure = records
       .flatMap((record) => record.moves?.map((move) => whyFailed(tools, record, move)))
       .find(Boolean);
@@ -60,17 +70,20 @@ export async function reviewMoves(tools: PlanTools, pass: Pass, waiter: Workload
   }
 }
 
+/** Returns why the move must be abandoned, or undefined if it can go on. */
 function whyFailed(tools: PlanTools, record: Preemption, move: TaskMove): Failure | undefined {
   const { world, workloads, scheduler, clock } = tools;
-  const [old, next] = [oldTaskOf(world, move), newTaskOf(world, move)];
+  const old = oldTaskOf(world, move);
+  const next = newTaskOf(world, move);
   const because = (cause: string) => `gets no capacity on ${record.agent}, because ${cause}`;
-  const isLost = tools.holds.hasEnded(moveKey(record, move)) && (!next || isLeaving(next));
-  const displaced = {
+  const hasNoRoom = tools.holds.hasEnded(moveKey(record, move)) && (!next || isLeaving(next));
+  const lostPlace = {
     why: because(`the replacement of ${move.pod} was stopped or has lost its place`),
   };
-  // A move that has stopped all its tasks goes on, because its waiting instance is about to start.
-  if (isLost && record.phase === 'Evicting' && !liveVictims(world, record).every(isLeaving))
-    return displaced;
+  // Give up only while that still saves a task. Once all are stopping, the waiter may as well start.
+  if (hasNoRoom && record.phase === 'Evicting' && !liveVictims(world, record).every(isLeaving))
+    return lostPlace;
+  // The remaining checks protect the old task, so they end when it stops.
   if (old === undefined || isLeaving(old)) return undefined;
   const failed = (how: string) => ({
     why: because(`the replacement of ${move.pod} ${how}`),
@@ -86,7 +99,8 @@ function whyFailed(tools: PlanTools, record: Preemption, move: TaskMove): Failur
     endsOnOneAgent(tools, move)
   )
     return { why: because(`a move of ${move.pod} would now leave its service on a single node`) };
-  if (next ? isDisplaced(tools, next) : isLost) return displaced;
+  if (!next && hasNoRoom) return lostPlace;
+  if (next && isStoppedFromOutside(tools, next)) return lostPlace;
   if (next && (next.terminal || isLeaving(next))) return failed('has ended or is being stopped');
   if (clock.nowMs() < (timeOf(record.readyBy) ?? 0)) return undefined;
   return move.order === 'StartFirst' && !isReady(next)
@@ -98,7 +112,7 @@ function whyFailed(tools: PlanTools, record: Preemption, move: TaskMove): Failur
 }
 
 /** True if the task has lost its node or was stopped from outside, which is no fault of its workload. */
-function isDisplaced({ world }: PlanTools, task: TaskView): boolean {
+function isStoppedFromOutside({ world }: PlanTools, task: TaskView): boolean {
   const node = world.nodes.get({ name: task.agent });
   if (node === undefined || !isNodeReady(node)) return true;
   if (!task.terminal && !isLeaving(task)) return false;
@@ -145,7 +159,11 @@ async function announce(
   }
 }
 
-/** Advances the records to Evicting, if the tasks may stop and the waiting ones would then start. */
+/**
+ * Advances the records to Evicting, if the tasks may stop and the waiting ones would then start.
+ * Returns a failure if a dry run is refused. Otherwise it has either advanced them, or a later pass
+ * tries again.
+ */
 async function maybeCommit(
   tools: PlanTools,
   pass: Pass,
@@ -178,6 +196,7 @@ async function maybeCommit(
   return undefined;
 }
 
+/** True if the old task may stop now. A replacement that starts first must have proved steady. */
 function isPrepared(tools: PlanTools, { startedAt }: Preemption, move: TaskMove): boolean {
   const old = oldTaskOf(tools.world, move);
   if (old === undefined || isLeaving(old)) return true;
@@ -190,7 +209,8 @@ function isPrepared(tools: PlanTools, { startedAt }: Preemption, move: TaskMove)
 
 /** True if the task's workload stays as available as the order of the move promises. */
 export function maySafelyStop({ world, workloads, clock }: PlanTools, move: TaskMove): boolean {
-  const [old, workload] = [oldTaskOf(world, move), workloads.get(move.job)];
+  const old = oldTaskOf(world, move);
+  const workload = workloads.get(move.job);
   if (old === undefined || workload?.mobilityOf?.(old) === undefined) return false;
   switch (move.order) {
     case 'StartFirst':
@@ -205,12 +225,13 @@ export function maySafelyStop({ world, workloads, clock }: PlanTools, move: Task
 /** True if the waiting instances, the rest of their gang and the moved tasks can use their room. */
 function hasAllHolds(pass: Pass, waiter: Workload, records: readonly Preemption[]): boolean {
   const { verdicts, accumulated, forecast } = pass.state();
+  // `movesFor` marks the hold of a moved task, and names its waiter.
   const own = verdicts.filter(({ target }) => (target.movesFor ?? target).jobKey === waiter.key);
   const held = new Set(own.flatMap(({ target }) => (target.movesFor ? [] : holdKey(target))));
   const members = held.size + forecast.stayingOf(waiter.uid).length;
   const isGangShort =
     waiter.gang !== undefined &&
-    (members < waiter.gang.minCount || Boolean(accumulated.of(waiter.key)?.open.length));
+    (members < waiter.gang.minCount || Boolean(accumulated.of(waiter.key)?.lacking.length));
   return (
     !isGangShort &&
     own.every(({ whyBroken }) => whyBroken === undefined) &&

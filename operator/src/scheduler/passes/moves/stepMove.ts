@@ -14,11 +14,17 @@ import { maySafelyStop } from './reviewMoves.ts';
 /** How long the new place stays held for a replacement after all moved tasks have ended. */
 const REPLACEMENT_MS = 60_000;
 
+/** `moves` is unset if moves are turned off. */
 type Tools = PlanTools & { readonly moves?: object | undefined };
 
 /**
- * Takes the next step of a move, and returns its record. The steps are those of a preemption,
- * except that only `reviewMoves` ends the phase Intended.
+ * A *move* replaces running tasks on other agents, to make room for an instance of `waiter`. The
+ * preemption controller calls this function to take the move's next step, and stores the returned
+ * record. `placedOn` is set once the waiting instance has an agent. The phases are those of a
+ * preemption (`decideStep`):
+ * - `Intended`: the replacements are prepared. Only `reviewMoves` advances the record from here.
+ * - `Evicting`: this function stops each old task as soon as that is safe.
+ * - `Held`: the old tasks have ended, and their room waits for the instance.
  */
 export async function stepMove(
   tools: Tools,
@@ -51,16 +57,18 @@ export async function stepMove(
   if (phase === 'Intended') return isOpen(next) ? record : next;
   const held: Preemption =
     phase === 'Held' ? record : { ...record, phase: 'Held', graceDeadline: isoTime(nowMs) };
+  // The new room of the moved tasks is held only while the record is open. So the record stays open
+  // for a while for a stopped task without a replacement, even if the waiter needs it no more.
   const isUnreplaced = (move: TaskMove): boolean =>
     move.order !== 'StartFirst' &&
-    oldTaskOf(world, move)?.deleting !== false &&
+    (oldTaskOf(world, move)?.deleting ?? true) &&
     tools.holds.requests().some(({ movedPod }) => movedPod === move.uid);
-  // The record holds the new places, so it stays open for them even if its instance needs it no more.
-  const kept = victims.length === 0 ? held : record;
+  const stillOpen = victims.length === 0 ? held : record;
   const awaitsReplacement =
-    moves.some(isUnreplaced) && nowMs < parseTime(kept.graceDeadline) + REPLACEMENT_MS;
-  if (next.phase === 'Held' || (!isOpen(next) && awaitsReplacement)) return kept;
-  for (const move of isOpen(next) && !tools.holds.isInDoubt(record) ? moves : []) {
+    moves.some(isUnreplaced) && nowMs < parseTime(stillOpen.graceDeadline) + REPLACEMENT_MS;
+  if (next.phase === 'Held' || (!isOpen(next) && awaitsReplacement)) return stillOpen;
+  if (!isOpen(next) || tools.holds.isInDoubt(record)) return next;
+  for (const move of moves) {
     const old = oldTaskOf(world, move);
     if (old && !isLeaving(old) && isNextToStop(tools, waiter, move) && maySafelyStop(tools, move))
       await stopTask(tools, { waiter, record, move }, old);
@@ -72,7 +80,7 @@ export async function stepMove(
 function isNextToStop({ world }: Tools, { records }: Workload, move: TaskMove): boolean {
   if (move.order !== 'OneByOne') return true;
   const first = records.preemptions
-    .flatMap((record) => (isOpen(record) && record.moves) || [])
+    .flatMap((record) => (isOpen(record) ? (record.moves ?? []) : []))
     .find((other) => other.job === move.job && !isReady(newTaskOf(world, other)));
   return first?.uid === move.uid;
 }
