@@ -9,14 +9,13 @@ import { DEFAULT_SHARING, type Sharing } from '../../../common/model/sharing.ts'
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { isDeletedRole, withDeletedRoles } from '../../../common/schema/givenRoles.ts';
 import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
-import { parseLimits, parseResources } from '../../../common/schema/quantity.ts';
 import { patched } from '../allocator/patchedMap.ts';
 import { specsByPath } from '../allocator/quotaCheck.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import { objectName } from '../runtime/objectIndex.ts';
 import type { ConditionValue } from '../runtime/rules/conditions.ts';
-import { hasSubstituteLimits } from '../runtime/rules/substituteLimits.ts';
 import type { World } from '../runtime/world.ts';
+import { quotaInEffect, withoutGuarantees } from './quotaValues.ts';
 
 /** Roles and quotas joined by path, as the allocator uses them. */
 export interface RoleTable {
@@ -170,12 +169,6 @@ function specOf(table: Omit<RoleTable, 'specs'>, path: RolePath): RoleSpec {
   };
 }
 
-const withoutGuarantees = (values: QuotaValues): QuotaValues => ({
-  ...values,
-  guarantees: {},
-  ...(values.pools && { pools: values.pools.map((pool) => ({ ...pool, guarantees: {} })) }),
-});
-
 function sharingOf(role: RoleObject | undefined): Pick<RoleSpec, 'sharing'> {
   if (role?.spec.sharing === undefined) return {};
   const {
@@ -210,79 +203,6 @@ export const withTopLevelSharing = (
   (topLevelSharing.reclaim === 'Never' && !topLevelSharing.halfLifeMs)
     ? specs
     : specs.map((spec) => (spec.path === DEFAULT_ROLE ? { ...spec, topLevelSharing } : spec));
-
-/** The amounts of a quota, as the allocator applies them. */
-export type QuotaValues = Pick<
-  RoleSpec,
-  'guarantees' | 'limits' | 'tierLimits' | 'pools' | 'fault'
->;
-
-/**
- * Returns the quota values currently in effect. If the spec is rejected or not yet validated, the
- * previous values from the status stay in effect. A new spec applies immediately. If it is then
- * refused, it loses its guarantees but keeps its limits, so that a mistake lifts no limit.
- */
-export function quotaInEffect(quota: QuotaObject | undefined): QuotaValues {
-  if (quota === undefined) return NO_QUOTA;
-  const { spec, status, metadata } = quota;
-  if (hasSubstituteLimits(quota))
-    return { ...quotaAsked(quota), fault: { kind: 'unreadable', quota: metadata.name } };
-  const judged = status?.inEffect;
-  const holds =
-    spec.force === true || judged === undefined || judged.generation === (metadata.generation ?? 0);
-  if (holds) return quotaAsked(quota);
-  if (wasAccepted(quota)) return valuesOf(judged);
-  const fault = { kind: 'refused', quota: metadata.name } as const;
-  return { ...withoutGuarantees(quotaAsked(quota)), fault };
-}
-
-/** True if the status records that a spec of this Quota, present or former, was accepted. */
-export const wasAccepted = ({ status }: QuotaObject): boolean =>
-  (status?.inEffect?.generation ?? 0) > 0;
-
-/** True if the values limit anything: in the cluster, in a tier or in a pool. */
-export const hasLimits = ({ limits, tierLimits = {}, pools = [] }: QuotaValues): boolean =>
-  [limits, ...Object.values(tierLimits), ...pools.map((pool) => pool.limits)].some(
-    (amounts) => Object.keys(amounts).length > 0,
-  );
-
-/** Returns the values in a quota's spec, whether or not they are in effect. */
-export const quotaAsked = (quota: QuotaObject): QuotaValues => valuesOf(quota.spec);
-
-/**
- * Returns the values to display: the spec's values until the spec has been validated, then the
- * values in effect.
- */
-export const quotaShown = (quota: QuotaObject): QuotaValues =>
-  quota.status?.observedGeneration === quota.metadata.generation
-    ? quotaInEffect(quota)
-    : quotaAsked(quota);
-
-export const NO_QUOTA: QuotaValues = { guarantees: {}, limits: {} };
-
-const valuesOf = memoize(
-  ({
-    guarantees,
-    limits,
-    tierLimits,
-    pools,
-  }: Pick<QuotaObject['spec'], Exclude<keyof QuotaValues, 'fault'>>): QuotaValues => ({
-    guarantees: parseResources(guarantees),
-    limits: parseLimits(limits),
-    ...(pools && {
-      pools: pools.map((pool) => ({
-        name: pool.name,
-        guarantees: parseResources(pool.guarantees),
-        limits: parseLimits(pool.limits),
-      })),
-    }),
-    ...(tierLimits && {
-      tierLimits: Object.fromEntries(
-        tierLimits.map((tierLimit) => [tierLimit.tier, parseLimits(tierLimit.limits)]),
-      ),
-    }),
-  }),
-);
 
 type Policy = RoleObject | QuotaObject;
 

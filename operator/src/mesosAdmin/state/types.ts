@@ -1,7 +1,7 @@
 import type { Resources } from '../../../../common/model/resources.ts';
 import type { MesosTaskState } from '../../../../common/schema/mesos/event.ts';
 import type { ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { QuotaValues } from '../../capacity/roleTable.ts';
+import type { QuotaValues } from '../../capacity/quotaValues.ts';
 import type { PortRange } from '../../mesos/frameworks/pod/podConfig.ts';
 
 /** The cluster in Mesos's terms, for the read endpoints and the operator API. Times in ms. */

@@ -7,7 +7,7 @@ import {
 } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { formatQuantity as format } from '../../../../common/schema/quantity.ts';
-import type { QuotaValues } from '../../capacity/roleTable.ts';
+import type { QuotaValues } from '../../capacity/quotaValues.ts';
 import { firstFault } from './firstFault.ts';
 import { type GuaranteeTrees, quotaIn } from './guaranteeTrees.ts';
 import { type ClusterUse, isLive } from './scopeUse.ts';

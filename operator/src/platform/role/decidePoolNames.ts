@@ -1,7 +1,7 @@
 import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
 import type { PoolObject } from '../../../../common/schema/mezzoKinds.ts';
 import { correctionOf, siblingsOf } from '../../capacity/poolNames.ts';
-import type { QuotaValues } from '../../capacity/roleTable.ts';
+import type { QuotaValues } from '../../capacity/quotaValues.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 
 /**

@@ -22,7 +22,8 @@ import {
 } from '../../../../common/schema/givenRoles.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import { specsByPath } from '../../allocator/quotaCheck.ts';
-import { DEFAULT_ROLE, hasLimits, NO_QUOTA, type RoleTable } from '../../capacity/roleTable.ts';
+import { hasLimits, NO_QUOTA } from '../../capacity/quotaValues.ts';
+import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { entryOf } from '../../../../common/model/memo.ts';
 import { add, max, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
 import { parentPath, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
-import type { QuotaValues } from '../../capacity/roleTable.ts';
+import type { QuotaValues } from '../../capacity/quotaValues.ts';
 
 /**
  * Guarantees across the role tree. A role is owed its own guarantee or the sum of its sub-roles'

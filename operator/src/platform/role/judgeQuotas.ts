@@ -4,13 +4,8 @@ import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatQuantity } from '../../../../common/schema/quantity.ts';
 import { specsByPath } from '../../allocator/quotaCheck.ts';
-import {
-  byAge,
-  NO_QUOTA,
-  quotaAsked,
-  type RoleTable,
-  wasAccepted,
-} from '../../capacity/roleTable.ts';
+import { NO_QUOTA, quotaAsked, wasAccepted } from '../../capacity/quotaValues.ts';
+import { byAge, type RoleTable } from '../../capacity/roleTable.ts';
 import { CHECKS_ACROSS_POOLS, type QuotaEdit } from './checksAcrossPools.ts';
 import { firstFault } from './firstFault.ts';
 import { type GuaranteeTree, quotaIn } from './guaranteeTrees.ts';

@@ -15,16 +15,15 @@ import type { QuotaScope, TierAmounts } from '../../allocator/types.ts';
 import { formatWithZeros, shadowedBy } from '../../capacity/amountsInStatus.ts';
 import { scopeKey } from '../../capacity/limits.ts';
 import { beyondConsumed, promisedIn, type QuotaLedger } from '../../capacity/quotaLedger.ts';
-import type { ReservedShare } from '../../capacity/reservedShare.ts';
 import {
   hasLimits,
   type QuotaValues,
   quotaAsked,
   quotaInEffect,
-  type RoleTable,
-  roleNotFound,
   wasAccepted,
-} from '../../capacity/roleTable.ts';
+} from '../../capacity/quotaValues.ts';
+import type { ReservedShare } from '../../capacity/reservedShare.ts';
+import { type RoleTable, roleNotFound } from '../../capacity/roleTable.ts';
 import { shownConsumed } from '../../capacity/shownConsumed.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';

@@ -1,6 +1,7 @@
 import { changedRows } from '../../../../common/model/changedRows.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
-import { NO_QUOTA, type QuotaValues, type RoleTable } from '../../capacity/roleTable.ts';
+import { NO_QUOTA, type QuotaValues } from '../../capacity/quotaValues.ts';
+import type { RoleTable } from '../../capacity/roleTable.ts';
 import { GuaranteeTrees } from './guaranteeTrees.ts';
 import { type ClusterUse, livePools } from './scopeUse.ts';
 

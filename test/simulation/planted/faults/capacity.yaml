@@ -1,6 +1,6 @@
 - name: emptyQuotas
   bug: every Quota is read as empty
-  file: capacity/roleTable.ts
+  file: capacity/quotaValues.ts
   text: quota === undefined
   replacement: 'true'
   scenario: sharing
@@ -111,7 +111,7 @@
   caughtBy: reclaim
 - name: poolLimitOfZeroIgnored
   bug: a quota's limit of zero in a pool is dropped, so the role uses that pool without limit
-  file: capacity/roleTable.ts
+  file: capacity/quotaValues.ts
   text: 'limits: parseLimits(pool.limits),'
   replacement: 'limits: parseResources(pool.limits),'
   scenario: pools
@@ -142,7 +142,7 @@
 
 - name: refusedQuotaLimitsNothing
   bug: a Quota that was never accepted has no limits
-  file: capacity/roleTable.ts
+  file: capacity/quotaValues.ts
   text: '...withoutGuarantees(quotaAsked(quota)), fault'
   replacement: '...NO_QUOTA, fault'
   scenario: untidy
