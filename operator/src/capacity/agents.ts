@@ -43,7 +43,7 @@ export interface AgentInput {
   readonly agent: AgentObject | undefined;
   readonly ledger: Ledger;
   readonly reservations: readonly AgentReservation[];
-  /** The part in effect of each suspended Reservation, by its name. */
+  /** For each suspended Reservation, by name: the part that is in effect again. */
   readonly returned?: ReadonlyMap<string, Resources> | undefined;
   /** True while a maintenance window blocks the agent. */
   readonly inMaintenance: boolean;
@@ -88,7 +88,7 @@ export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
   ]);
   const usable = subtract(capacity, sumOf([foreign, ...lost.map((task) => task.resources)]));
   const deviceFaults = input.node.status?.deviceFaults;
-  const paused = deviceFaults && pausedIn(usable, input);
+  const paused = deviceFaults && idlePausedDevices(usable, input);
   const total = paused ? subtract(usable, paused) : usable;
   const reason = unschedulableReason(input, id);
   const onlyForJobs = [
@@ -114,14 +114,20 @@ export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
   };
 }
 
-function pausedIn(usable: Resources, { node, ledger }: AgentInput): Resources {
+/** Returns the unused devices that get no tasks for now, because the kubelet has rejected Pods. */
+function idlePausedDevices(usable: Resources, { node, ledger }: AgentInput): Resources {
   const tasks = ledger.tasks.filter(({ agent }) => agent === node.metadata.name);
   const idle = subtract(usable, resourcesOf(tasks));
   const names = node.status?.deviceFaults?.paused.map(({ resource }) => resource) ?? [];
   return resources(Object.fromEntries(names.map((name) => [name, amountOf(idle, name)])));
 }
 
-/** A closed node's reservations use no quota, so that their tasks can start on other nodes. */
+/**
+ * Splits a node's reservations into those in effect and the suspended ones, which use no quota.
+ * - A reservation is suspended when its node closes, so that its tasks can start on other nodes.
+ *   After the node has reopened, it returns to effect as far as its role has quota (`returned`).
+ * - A persistent volume is suspended while its node is not ready, or while a lost task has it alone.
+ */
 function splitReservations(
   { node, agent, inMaintenance, reservations, returned, ledger }: AgentInput,
   lost: readonly TaskView[],
@@ -129,33 +135,34 @@ function splitReservations(
 ): Pick<AllocatorAgent, 'total' | 'reservations' | 'suspendedReservations' | 'withheld'> {
   if (reservations.length === 0) return { total, reservations };
   const isClosed = nodeBacking(node, agent, inMaintenance) === 'none';
-  const suspended = reservations.filter(({ reservationId, volume }) =>
-    volume === undefined
-      ? isClosed || returned?.has(reservationId)
-      : !isNodeReady(node) ||
-        (!volume.shared && lost.some((task) => task.volumes.includes(reservationId))),
-  );
+  const suspended = reservations.filter(({ reservationId, volume }) => {
+    if (volume === undefined) return isClosed || returned?.has(reservationId);
+    if (!isNodeReady(node)) return true;
+    return !volume.shared && lost.some((task) => task.volumes.includes(reservationId));
+  });
   if (suspended.length === 0) return { total, reservations };
   const here = ledger.tasks.filter((task) => task.agent === node.metadata.name);
   const tasks = inChargeOrder(here).map(taskAllocation);
-  const bound = reservations.filter((each) => !each.volume || !suspended.includes(each));
-  const idle = idleIn(bound, tasks);
+  const keepingRoom = reservations.filter((each) => !each.volume || !suspended.includes(each));
+  const idle = idleIn(keepingRoom, tasks);
   const inEffect = reservations.flatMap((each) => {
     if (!suspended.includes(each)) return each;
-    // The used part returns as the node opens. A pass may come before the cycle that decides the rest.
+    // What tasks already use returns as soon as the node opens. Only the next cycle decides about
+    // the rest, and a pass may run before that cycle.
     const used = isClosed || each.volume ? NO_RESOURCES : subtract(each.resources, idle(each));
     const part = min(each.resources, max(used, returned?.get(each.reservationId) ?? NO_RESOURCES));
     return isEmpty(part) ? [] : { ...each, resources: part };
   });
   const split = { total, reservations: inEffect, suspendedReservations: suspended };
   if (isClosed && !isTolerable(nodeFault(node, agent))) return split;
-  // No other task may take the reserved room that is not in effect.
+  // Some tasks can start on the node, so the idle room of suspended reservations is taken out of
+  // its total. Otherwise other roles would fill that room.
   const idleInEffect = idleIn(inEffect, tasks);
   const withheld = suspended
     .filter(({ volume }) => volume === undefined)
     .map((each) => ({ ...each, resources: subtract(idle(each), idleInEffect(each)) }));
-  const lacking = subtract(sumOf(bound.map(idle)), sumOf(inEffect.map(idleInEffect)));
-  return { ...split, withheld, total: subtract(total, lacking) };
+  const totalWithheld = subtract(sumOf(keepingRoom.map(idle)), sumOf(inEffect.map(idleInEffect)));
+  return { ...split, withheld, total: subtract(total, totalWithheld) };
 }
 
 /** Returns a function that gives the unused part of one of the reservations. */
@@ -180,7 +187,7 @@ export function notReadySinceMs(node: Node): number | undefined {
   return timeOf(ready.lastTransitionTime);
 }
 
-/** Capacity of a node, including the devices by claim that count as resources. */
+/** Capacity of a node, including the devices that Pods get through ResourceClaims. */
 export function nodeCapacity(node: Node): Resources {
   const byClaim = node.status?.devicesByClaim;
   return byClaim ? add(advertisedCapacity(node), byClaim.total) : advertisedCapacity(node);
@@ -249,8 +256,9 @@ const closingTaints = (node: Node): readonly Taint[] =>
 const CONDITION_TAINT = 'node.kubernetes.io/';
 
 /**
- * Returns the group in which a node backs guarantees. A node that is only full or suspect stays in
- * its group, so that guarantees do not move to tainted nodes for a moment.
+ * Says whether the allocator may keep room for guarantees on this node. It uses `untainted` nodes
+ * first, `tainted` ones only for the rest, and closed ones (`none`) never. A node that is only full
+ * or suspect keeps its value, so that guarantees do not move to tainted nodes for a moment.
  */
 export function nodeBacking(
   node: Node,
@@ -315,7 +323,10 @@ function lendingCap(node: Node, agent: AgentObject | undefined): number {
   return Math.floor((amountOf(nodeCapacity(node), 'cpus') * percent) / 100);
 }
 
-/** The node agent has a ceiling of its own, which is known only while it limits the estimate. */
+/**
+ * Returns the most milli-CPUs that the node's settings let it lend. The node agent has a ceiling of
+ * its own, which the operator learns only while that ceiling limits the estimate.
+ */
 function mostLentCpu(node: Node, agent: AgentObject): number {
   const { limitedBy, cpuMillis } = agent.status?.revocable ?? {};
   const isOff =
@@ -323,7 +334,7 @@ function mostLentCpu(node: Node, agent: AgentObject): number {
   return isOff ? 0 : lendingCap(node, agent);
 }
 
-/** True if the node's actuator can limit the CPU of its borrowers. */
+/** True if the node agent can throttle the CPU of the node's borrowers. */
 export const limitsBorrowers = (agent: AgentObject | undefined): boolean =>
   agent?.status?.revocable?.limitsBorrowers === true;
 

@@ -1,8 +1,11 @@
 /**
- * When a role closes to a namespace, work that runs there gets an allowance of its present size, because
- * the namespace's own role may lack the quota or the tier for it. A new task starts in the closed role
- * if it fits in the unused part of the allowance. Every other task is new work: if it names `*`, it
- * starts in the role of the namespace, and otherwise it is refused.
+ * An administrator can close a role to a namespace whose work already runs in that role. The work
+ * then gets an *allowance*: the number, size and tier of the tasks that it has now. It keeps these in
+ * the closed role, because the namespace's own role may lack the quota or the tier for them.
+ *
+ * A new task starts in the closed role if it fits in the unused part of the allowance. Every other
+ * task is new work: if it names `*`, it starts in the role of the namespace, and otherwise it is
+ * refused.
  */
 import { type TaskGroup, TIERS, type Tier } from '../../../common/model/job.ts';
 import { add, fits, max, type Resources } from '../../../common/model/resources.ts';
@@ -12,6 +15,7 @@ import { formatResources, parseResources } from '../../../common/schema/quantity
 /** An allowance, whether or not a status has recorded it. */
 export type AllowedSize = Omit<Allowance, 'since'>;
 
+/** True if the allowance is for this role. */
 export const isIn = (allowance: AllowedSize | undefined, role: string): boolean =>
   allowance !== undefined && (allowance.role ?? '*') === role;
 
@@ -36,6 +40,7 @@ export function allowanceFor(tasks: number, sizes: readonly TaskSize[]): Allowed
   return { tasks, resources: formatResources(sizes.map(totalOf).reduce(max)), tier };
 }
 
+/** True for the allowance's tier and for lower ones. `TIERS` lists the highest first. */
 export const allowsTierOf = (allowance: AllowedSize, tier: Tier): boolean =>
   allowance.tier !== undefined && TIERS.indexOf(tier) >= TIERS.indexOf(allowance.tier);
 

@@ -1,3 +1,6 @@
+// Tells the changes of cached objects that can alter an allocation from those that cannot, such as
+// heartbeats. Each change of the first kind triggers an allocation cycle.
+
 import { equalJson } from '../../../common/model/hash.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type {

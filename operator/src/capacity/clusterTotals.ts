@@ -1,3 +1,7 @@
+// Keeps the sums over all agents: capacity, free room, reservations and the consumption of each
+// role, for the cluster and for each pool. `countTotals` adds up all agents once. After that,
+// `totalsAfter` reads only the agents that have changed: new sum = old sum - removed + added.
+
 import { TIERS } from '../../../common/model/job.ts';
 import { entryOf } from '../../../common/model/memo.ts';
 import { DEFAULT_POOL, poolOf } from '../../../common/model/pools.ts';
@@ -10,6 +14,7 @@ import { hasTierLimits } from '../allocator/tierCheck.ts';
 import type { AgentFacts, ClusterTotals, RoleSpec, TierAmounts } from '../allocator/types.ts';
 import { freeOn, isTaken } from './roomFor.ts';
 
+/** The `before` of a new agent, and the `after` of one that has left. */
 export const NO_FACTS: AgentFacts = { agent: undefined, allocations: [] };
 
 export type AgentChange = readonly [before: AgentFacts, after: AgentFacts];
@@ -35,7 +40,10 @@ export function totalsIn(totals: ClusterTotals, pool: string): ClusterTotals {
   return { ...sums, consumption: consumptionIn(totals.consumption, pool) };
 }
 
-/** Some sums exist only if a role needs them. If this is false, all agents must be added up again. */
+/**
+ * The sums by tier, and those of preemptible tasks, are kept only if some role needs them. False if
+ * two lists of roles differ in that, so that all agents must be added up again.
+ */
 export const needSameSums = (left: readonly RoleSpec[], right: readonly RoleSpec[]): boolean =>
   left === right ||
   ([countsPreemptible, hasTierLimits].every((needs) => needs(left) === needs(right)) &&
@@ -68,9 +76,11 @@ function changesByPool(changes: readonly AgentChange[]): ReadonlyMap<string, Age
   const byPool = new Map<string, AgentChange[]>();
   const listOf = ({ agent }: AgentFacts) => entryOf(byPool, poolOf(agent).name, () => []);
   for (const [before, after] of changes) {
-    const [left, joined] = [listOf(before), listOf(after)];
-    if (left !== joined) left.push([before, NO_FACTS]);
-    joined.push([left === joined ? before : NO_FACTS, after]);
+    const ofOldPool = listOf(before);
+    const ofNewPool = listOf(after);
+    const staysInPool = ofOldPool === ofNewPool;
+    if (!staysInPool) ofOldPool.push([before, NO_FACTS]);
+    ofNewPool.push([staysInPool ? before : NO_FACTS, after]);
   }
   return byPool;
 }
@@ -97,25 +107,28 @@ function sumsAfter(
   roles: readonly RoleSpec[],
 ): ClusterTotals {
   if (changes.length === 0 && roles === totals.consumption.roles) return totals;
-  const less = totalsAdded(
-    changes.map(([before, after]) => [after, before]),
-    roles,
-  );
-  const more = totalsAdded(changes, roles);
-  const terms = <T>(partOf: (of: ClusterTotals) => T) => [totals, less, more].map(partOf);
-  const amounts = (partOf: (of: ClusterTotals) => Resources) => exchange(terms(partOf)) ?? {};
+  // What the changes remove is what the reverse changes would add.
+  const reversed = changes.map(([before, after]): AgentChange => [after, before]);
+  const removed = totalsAdded(reversed, roles);
+  const added = totalsAdded(changes, roles);
+  const termsOf = <T>(partOf: (of: ClusterTotals) => T | undefined): Terms<T> => ({
+    sum: partOf(totals),
+    removed: partOf(removed),
+    added: partOf(added),
+  });
+  const amounts = (partOf: (of: ClusterTotals) => Resources) => newAmounts(termsOf(partOf)) ?? {};
   const ofRoles = (partOf: (of: ClusterTotals) => ReadonlyMap<string, Resources> | undefined) =>
-    byRole(terms(partOf), exchange);
-  const { preemptible, tierUse } = more.consumption;
+    newSumsByRole(termsOf(partOf), newAmounts);
+  const { preemptible, tierUse } = added.consumption;
   return {
     consumption: {
       roles,
       consumed: ofRoles((of) => of.consumption.consumed),
       ...(preemptible && { preemptible: ofRoles((of) => of.consumption.preemptible) }),
       ...(tierUse && {
-        tierUse: byRole(
-          terms((of) => of.consumption.tierUse),
-          exchangeTiers,
+        tierUse: newSumsByRole(
+          termsOf((of) => of.consumption.tierUse),
+          newTierAmounts,
         ),
       }),
     },
@@ -130,8 +143,8 @@ function sumsAfter(
 }
 
 /**
- * Adds up the agents after their changes. The consumption leaves out the tasks that stayed. Their
- * roles then keep the same sums, so that what was derived from those is not computed again.
+ * Adds up the `after` sides of the changes. The consumption leaves out the allocations that are on
+ * both sides. Their roles then keep the same sum objects, so that memoized results stay valid.
  */
 function totalsAdded(changes: readonly AgentChange[], roles: readonly RoleSpec[]): ClusterTotals {
   const allocations = changes.flatMap(([before, after]) => {
@@ -155,17 +168,25 @@ function totalsAdded(changes: readonly AgentChange[], roles: readonly RoleSpec[]
 }
 
 /** A sum, the part that leaves it, and the part that joins it. */
-type Terms<T> = readonly (T | undefined)[];
+interface Terms<T> {
+  readonly sum: T | undefined;
+  readonly removed: T | undefined;
+  readonly added: T | undefined;
+}
 
-function byRole<T>(
-  [sums = new Map(), less, more]: Terms<ReadonlyMap<string, T>>,
-  combine: (terms: Terms<T>) => T | undefined,
+function newSumsByRole<T>(
+  { sum: sums = new Map(), removed, added }: Terms<ReadonlyMap<string, T>>,
+  newSum: (terms: Terms<T>) => T | undefined,
 ): ReadonlyMap<string, T> {
-  const roles = new Set([...(less?.keys() ?? []), ...(more?.keys() ?? [])]);
+  const roles = new Set([...(removed?.keys() ?? []), ...(added?.keys() ?? [])]);
   if (roles.size === 0) return sums;
   const result = new Map(sums);
   for (const role of roles) {
-    const sum = combine([sums.get(role), less?.get(role), more?.get(role)]);
+    const sum = newSum({
+      sum: sums.get(role),
+      removed: removed?.get(role),
+      added: added?.get(role),
+    });
     if (sum === undefined) result.delete(role);
     else result.set(role, sum);
   }
@@ -173,14 +194,22 @@ function byRole<T>(
 }
 
 /** Returns undefined if nothing is left. */
-function exchange([sum = {}, less = {}, more = {}]: Terms<Resources>): Resources | undefined {
-  const result = subtract(add(sum, more), less);
+function newAmounts({
+  sum = {},
+  removed = {},
+  added = {},
+}: Terms<Resources>): Resources | undefined {
+  const result = subtract(add(sum, added), removed);
   return isEmpty(result) ? undefined : result;
 }
 
-function exchangeTiers(terms: Terms<TierAmounts>): TierAmounts | undefined {
+function newTierAmounts({ sum, removed, added }: Terms<TierAmounts>): TierAmounts | undefined {
   const entries = TIERS.flatMap((tier) => {
-    const amounts = exchange(terms.map((term) => term?.[tier]));
+    const amounts = newAmounts({
+      sum: sum?.[tier],
+      removed: removed?.[tier],
+      added: added?.[tier],
+    });
     return amounts === undefined ? [] : [[tier, amounts] as const];
   });
   return entries.length === 0 ? undefined : Object.fromEntries(entries);

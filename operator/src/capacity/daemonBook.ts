@@ -1,3 +1,10 @@
+// The Pod of a DaemonSet can run on only one node, so tasks must not take its room there. This file
+// keeps that room in three cases:
+// - The Pod waits for its node. Its `awaitedNode` is set, so that it gets the next free room there.
+// - The Pod has just ended. The node's `status.daemons.held` keeps the room for its replacement.
+//   The same holds for the Pods of Mezzo's own chart.
+// - An empty node has just lost a taint. `status.daemons.isOpening` keeps tasks away for a moment.
+
 import { equalJson } from '../../../common/model/hash.ts';
 import { keyOf } from '../../../common/model/keys.ts';
 import { fits, isEmpty, subtract, sumOf } from '../../../common/model/resources.ts';
@@ -35,15 +42,13 @@ interface Sources {
 /** A Pod that has just ended, and whose room is kept for its replacement. */
 interface Vacancy {
   readonly pod: Pod;
-  /** The uids of its peers that were bound to the node at its end. None of them is its replacement. */
+  /** The uids of the Pods with the same `#kindOf` that were already on the node, and so do not replace it. */
   readonly peers: ReadonlySet<string | undefined>;
 }
 
 /**
- * Gives the Pods of DaemonSets their room before any task, because each can run on one node only.
- * It also keeps the room of a stopped Pod of Mezzo's chart, until `OwnPods` has seen its replacement.
- * It derives fields in the caches: `awaitedNode` of a Pod, and `status.daemons` of a Node.
- * Does not: stop a task for such a Pod. The Pod gets the next room that becomes free on its node.
+ * Derives `awaitedNode` of Pods and `status.daemons` of Nodes. Both exist only in the caches.
+ * Does not: stop a task to make room.
  */
 export class DaemonBook {
   readonly #sources: Sources;
@@ -55,26 +60,30 @@ export class DaemonBook {
   constructor(sources: Sources) {
     this.#sources = sources;
     sources.nodes.subscribe((event) => {
-      this.#maybeOpen(event);
-      this.#reviseDaemons(event.object.metadata.name);
+      this.#maybeDelayOpening(event);
+      this.#reviseAwaitedNodes(event.object.metadata.name);
     });
     sources.pods.subscribe((event) => {
       const { object: pod } = event;
       const name = agentOfPod(pod);
       if (pod.hasQuota !== undefined) sources.pods.revise(keyOf(pod), this.withAwaitedNode);
       if (name === undefined) return;
-      if (hasNode(pod)) this.#reviseDaemons(name);
+      if (hasNode(pod)) this.#reviseAwaitedNodes(name);
       if (this.#kindOf(pod) === undefined) return;
       if (hasNode(pod) && isEnd(event)) this.#awaitReplacement(pod, name);
       sources.nodes.revise({ name }, this.withDaemons);
     });
   }
 
-  /** Returns the Pod with a current `awaitedNode`; the same object if nothing changed. */
+  /**
+   * Returns the Pod with a current `awaitedNode`; the same object if nothing changed. `former` is
+   * the cached version that `pod` replaces, from which derived fields are carried over.
+   */
   readonly withAwaitedNode = (pod: Pod, former?: Pod): Pod => {
-    // One of the chart's Pods keeps the node that `OwnPods` has chosen.
+    // An unschedulable Pod of the chart keeps the node that `OwnPods` has chosen for it.
     if (former?.awaitedNode && daemonSetOf(pod) === undefined && isUnschedulable(pod))
       return { ...pod, awaitedNode: former.awaitedNode };
+    // A gated Pod keeps the quota that has been reserved for it.
     if (former?.hasQuota && !pod.hasQuota && hasAdmissionGate(pod))
       return this.withAwaitedNode({ ...pod, hasQuota: true });
     const target = targetOf(pod);
@@ -113,13 +122,16 @@ export class DaemonBook {
     return this.#sources.pods.byIndex('node', node).filter((pod) => hasNode(pod) && !hasEnded(pod));
   }
 
-  #reviseDaemons(node: string): void {
+  #reviseAwaitedNodes(node: string): void {
     const { pods } = this.#sources;
     for (const pod of pods.byIndex('daemonTarget', node))
       pods.revise(keyOf(pod), this.withAwaitedNode);
   }
 
-  /** A Pod and its replacement have the same kind. Returns undefined if no room is kept for the Pod. */
+  /**
+   * Returns what a Pod has in common with its replacement: its DaemonSet, or its component of the
+   * chart. Returns undefined for other Pods, for which no room is kept.
+   */
   #kindOf(pod: Pod): string | undefined {
     const { namespace } = this.#sources;
     const isOwn = namespace !== undefined && isChartPod(pod, namespace) && controllerOf(pod);
@@ -133,6 +145,7 @@ export class DaemonBook {
       .filter((other) => this.#kindOf(other) === this.#kindOf(pod) && !hasEnded(other));
   }
 
+  /** Keeps the room of an ended Pod for `REPLACEMENT_MS`. */
   #awaitReplacement(pod: Pod, name: string): void {
     const { nodes, clock } = this.#sources;
     // A DaemonSet has one Pod on a node, so any other is the replacement.
@@ -151,7 +164,7 @@ export class DaemonBook {
   }
 
   /** Keeps an empty node closed for a moment, or a backlog would fill it before its daemons exist. */
-  #maybeOpen(event: CacheEvent<Node>): void {
+  #maybeDelayOpening(event: CacheEvent<Node>): void {
     const { nodes, clock } = this.#sources;
     const { name } = event.object.metadata;
     if (event.kind !== 'modified' || this.#opening.has(name)) return;
@@ -178,19 +191,20 @@ const isEnd = (event: CacheEvent<Pod>): boolean =>
 function targetOf(pod: Pod): string | undefined {
   if (hasNode(pod) || daemonSetOf(pod) === undefined || hasEnded(pod)) return undefined;
   const { schedulingGates = [], schedulerName = DEFAULT_SCHEDULER } = pod.spec;
-  const isGated = schedulingGates.length > 0 && !(pod.hasQuota && !pod.guest?.fault);
-  return isGated || schedulerName !== DEFAULT_SCHEDULER ? undefined : daemonNodeOf(pod);
+  const willBeAdmitted = pod.hasQuota && !pod.guest?.fault;
+  const staysGated = schedulingGates.length > 0 && !willBeAdmitted;
+  return staysGated || schedulerName !== DEFAULT_SCHEDULER ? undefined : daemonNodeOf(pod);
 }
 
 const DEFAULT_SCHEDULER = 'default-scheduler';
 
 /** A taint is among these causes, because kube-scheduler may not have seen its removal yet. */
-const PASSING_CAUSES = /Insufficient|Too many pods|untolerated taint/;
+const TEMPORARY_CAUSES = /Insufficient|Too many pods|untolerated taint/;
 
 /** True if kube-scheduler refuses the Pod for a cause that room does not remove, such as a missing volume. */
 export const hasOtherObstacle = ({ status }: Pod): boolean =>
   status?.conditions?.some(
-    ({ reason, message = '' }) => reason === 'Unschedulable' && !PASSING_CAUSES.test(message),
+    ({ reason, message = '' }) => reason === 'Unschedulable' && !TEMPORARY_CAUSES.test(message),
   ) === true;
 
 /** A cordon does not count, because the Pods of DaemonSets tolerate it. */

@@ -10,8 +10,11 @@ export function decideClampedUsage(
   pods: readonly PodUsage[],
   capacity: Resources,
 ): readonly PodUsage[] {
-  const [cpus, mem] = [amountOf(capacity, 'cpus'), amountOf(capacity, 'mem')];
-  let [cpuMillis, memoryBytes, peakBytes] = [0, 0, 0];
+  const cpus = amountOf(capacity, 'cpus');
+  const mem = amountOf(capacity, 'mem');
+  let cpuMillis = 0;
+  let memoryBytes = 0;
+  let peakBytes = 0;
   for (const pod of pods) {
     cpuMillis += pod.cpuMillis;
     memoryBytes += pod.memoryBytes;
@@ -21,11 +24,11 @@ export function decideClampedUsage(
   if (cpuMillis <= cpus && memoryBytes <= mem && peakBytes <= mem) return pods;
   return pods.map((pod) => ({
     uid: pod.uid,
-    cpuMillis: partOf(pod.cpuMillis, cpuMillis, cpus),
-    memoryBytes: partOf(pod.memoryBytes, memoryBytes, mem),
+    cpuMillis: scaledDown(pod.cpuMillis, cpuMillis, cpus),
+    memoryBytes: scaledDown(pod.memoryBytes, memoryBytes, mem),
     peakBytes: pod.peakBytes && Math.min(pod.peakBytes, mem),
   }));
 }
 
-const partOf = (amount: number, sum: number, most: number): number =>
+const scaledDown = (amount: number, sum: number, most: number): number =>
   sum <= most ? amount : Math.floor((amount / sum) * most);

@@ -27,11 +27,16 @@ const FAILURES: ReadonlySet<EndCause | undefined> = new Set<EndCause>([
   'vanishedDuringLaunch',
 ]);
 
+/** A failed task of a workload. */
 interface Failure extends Omit<RetriedFailure, 'isAvoided'> {
   readonly podUid: string | undefined;
   readonly ownerUid: string | undefined;
-  /** False if the task ran when another one failed, and followed it closely. */
+  /**
+   * False if another task of the workload failed shortly before, while this one ran. This failure
+   * may then be only a consequence, as in a gang.
+   */
   readonly isFirst: boolean;
+  /** True if the failure uses up one of a limited number of retries. */
   readonly isRetried: boolean;
   /** True if the same job has had another retried failure on the agent, within an hour of this one. */
   readonly isRepeated: boolean;
@@ -47,15 +52,19 @@ interface End {
 const NONE: ReadonlyMap<string, number> = new Map();
 
 /**
- * Remembers for an hour where the tasks of each workload have failed, even if their Pods are deleted.
- * A new process knows only the ended Pods that still exist.
+ * Remembers for an hour where the tasks of each workload have failed, even if their Pods are
+ * deleted, so that placement can send a retry elsewhere. A new process knows only the ended Pods
+ * that still exist.
  *
- * One failure says little about an agent, so a retry only prefers the others. It avoids the agent if
- * the last two Pods there have both failed, whatever their jobs. That misses an agent whose GPUs are
- * broken while other Pods succeed, so a retry also avoids an agent on which its job has failed twice.
+ * One failure says little about an agent, so a retry only prefers the other agents. A retry avoids
+ * an agent in two cases:
+ * - The last two Pods there have both failed, whatever their jobs.
+ * - Its own job has failed there twice. This finds broken GPUs on an agent where other Pods
+ *   succeed.
  *
- * The Pods of a Kubernetes Job share their retries. If a Job of many hours went back to a broken agent
- * once an hour, it would use them up. So its repeated failures last until an hour after its last success.
+ * The Pods of a Kubernetes Job share their retries. A Job of many hours would use them up if it
+ * went back to a broken agent once an hour. So its repeated failures are remembered until an hour
+ * after its last success.
  */
 export class FailureBook {
   readonly #pods: CacheReader<Pod>;
@@ -75,14 +84,16 @@ export class FailureBook {
       if (!pod || !outcome || (before && outcomeOf(before) === outcome)) return;
       const task = chargedTaskOf(pod);
       if (task === undefined) return;
-      const atMs = Math.min(clock.nowMs(), (before ? undefined : task.terminalAtMs) ?? Infinity);
+      // A Pod that is new to the cache may have ended long ago.
+      const endedMs = before ? undefined : task.terminalAtMs;
+      const atMs = Math.min(clock.nowMs(), endedMs ?? Infinity);
       if (outcome === 'succeeded') this.#addSuccess(task, atMs);
-      else this.#add(task, atMs);
+      else this.#addFailure(task, atMs);
       if (outcome !== 'refused') this.#addEnd(task, atMs, outcome === 'failed');
     });
   }
 
-  /** Counts a workload's failures by agent. One that has followed another counts half. */
+  /** Counts a workload's failures by agent. A failure that is not `isFirst` counts half. */
   readonly of = (jobUid: string): ReadonlyMap<string, number> => {
     if (!this.#byJob.has(jobUid)) return NONE;
     const counts = new Map<string, number>();
@@ -91,14 +102,17 @@ export class FailureBook {
     return counts;
   };
 
-  /** A Job that is created again has the PodSet of the former one, but its Pods are first tries. */
+  /** Returns the recent failures that a workload retries, and whether the retry must avoid each agent. */
   readonly retriedOf = (jobUid: string): readonly RetriedFailure[] => {
     const retried = this.#recent(jobUid).filter((failure) => failure.isRetried);
     const guests = retried.length === 0 ? [] : this.#pods.byIndex('podSet', jobUid);
-    const next = guests.find(({ spec, metadata }) => !spec.nodeName && !metadata.deletionTimestamp);
+    const waiting = guests.find(
+      ({ spec, metadata }) => !spec.nodeName && !metadata.deletionTimestamp,
+    );
     const succeeded = guests.filter((pod) => pod.status?.phase === 'Succeeded');
+    // A Job that is created again has the same PodSet, but not the failures of the former Job.
     return retried
-      .filter(({ ownerUid }) => !next || ownerUid === controllerOf(next)?.uid)
+      .filter(({ ownerUid }) => !waiting || ownerUid === controllerOf(waiting)?.uid)
       .filter((failure) => !isOvercome(failure, succeeded))
       .map((failure) => ({
         ...failure,
@@ -124,6 +138,7 @@ export class FailureBook {
       .filter(({ untilMs }) => untilMs > nowMs);
   }
 
+  /** Extends a repeated failure until an hour after the last success of its Job. */
   #renewed(failure: Failure): Failure {
     const succeededMs = failure.isRepeated ? (this.#succeededMs.get(failure.ownerUid) ?? 0) : 0;
     return succeededMs > failure.atMs ? { ...failure, untilMs: succeededMs + MEMORY_MS } : failure;
@@ -135,31 +150,33 @@ export class FailureBook {
     this.#succeededMs.set(ownerUid, Math.max(atMs, this.#succeededMs.get(ownerUid) ?? 0));
   }
 
-  #add(task: TaskView, atMs: number): void {
+  #addFailure(task: TaskView, atMs: number): void {
     const { jobUid, instance, agent, createdAtMs, pod } = task;
     const untilMs = atMs + MEMORY_MS;
     if (jobUid === undefined) return;
     // Expired failures stay, because a success may renew them. A new process reads them in any order.
-    const [known, podUid] = [this.#byJob.get(jobUid) ?? [], pod.metadata.uid];
+    const known = this.#byJob.get(jobUid) ?? [];
+    const podUid = pod.metadata.uid;
     if (known.some((other) => other.podUid === podUid)) return;
     // A creation time is rounded down to seconds.
     const fromMs = Math.max(createdAtMs + 1000, atMs - AFTERMATH_MS);
     const isFirst = !known.some((other) => other.atMs >= fromMs && other.atMs <= atMs);
     const ownerUid = controllerOf(pod)?.uid;
     const added = { podUid, ownerUid, instance, agent, atMs, untilMs, isFirst };
-    const isAlike = (other: Failure): boolean =>
+    const isRepetition = (other: Failure): boolean =>
       other.agent === agent &&
       other.ownerUid === ownerUid &&
       Math.abs(other.atMs - atMs) < MEMORY_MS &&
       other.isRetried &&
       isRetried(task);
     const all = [
-      ...known.map((other) => (isAlike(other) ? { ...other, isRepeated: true } : other)),
-      { ...added, isRetried: isRetried(task), isRepeated: known.some(isAlike) },
+      ...known.map((other) => (isRepetition(other) ? { ...other, isRepeated: true } : other)),
+      { ...added, isRetried: isRetried(task), isRepeated: known.some(isRepetition) },
     ].sort(byTime);
-    // The many members of a gang must not displace the one that failed first.
-    const least = all.findIndex((failure) => !failure.isFirst || failure.untilMs <= atMs);
-    if (all.length > MAX_FAILURES) all.splice(Math.max(0, least), 1);
+    // A full list drops an expired or consequent failure, or else the oldest. So the many members of
+    // a gang do not displace the one that failed first.
+    const expendableAt = all.findIndex((failure) => !failure.isFirst || failure.untilMs <= atMs);
+    if (all.length > MAX_FAILURES) all.splice(Math.max(0, expendableAt), 1);
     this.#byJob.set(jobUid, all);
   }
 }
@@ -170,9 +187,10 @@ const isRetried = ({ pod, jobKey = '' }: TaskView): boolean =>
   endOfPod(pod) !== 'refused';
 
 /**
- * The Pods of a Kubernetes Job share their retries, and a new Pod takes the number of one that has
- * ended. If the retry's success freed that number, a broken agent would fail one Pod for each Pod
- * that succeeds, and so the Job. So a later Pod of the Job must have succeeded on the agent too.
+ * True if a failure of a Kubernetes Job can be forgotten: since then, its instance has succeeded,
+ * and so has a Pod on its agent. The first alone is not enough, because the Job's next Pod gets the
+ * same instance number. A broken agent would then fail one Pod for each that succeeds, until the
+ * Job has no retries left.
  */
 function isOvercome({ instance, agent, atMs }: Failure, succeeded: readonly Pod[]): boolean {
   // The time of an admission is rounded down to seconds.

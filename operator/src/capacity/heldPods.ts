@@ -9,8 +9,9 @@ import type { HoldTarget } from './hold.ts';
 const MAX_JOBS = 2_000;
 
 /**
- * Indexes the Pods of a job by instance, from the job's first hold on. So the check whether a held
- * instance has started does not read the job's other Pods.
+ * Finds the Pods of an instance that has a hold, to tell whether that instance has started. It
+ * indexes a job's Pods by instance when it is first asked about the job, and then follows the Pod
+ * cache. So later questions do not read the job's other Pods.
  */
 class HeldPods {
   readonly byJob = new BoundedMap<string, Map<number, readonly Pod[]>>(MAX_JOBS);

@@ -50,6 +50,7 @@ export function ledgerOf(pods: readonly Pod[], assumed: readonly Pod[]): Ledger 
     else tasks.push(task);
   };
   for (const pod of pods) count(pod);
+  // An assumed Pod counts only until the cache has the Pod of its launch.
   const names = new Set(assumed.map(({ metadata }) => metadata.name));
   const namesakes = names.size === 0 ? [] : pods.filter(({ metadata }) => names.has(metadata.name));
   const known = new Set(namesakes.filter(chargedTaskOf).map(launchKeyOf));

@@ -1,3 +1,7 @@
+// The one check of limits that every start passes (`findOverrun`), and its parts: which limits
+// apply to a task, and how much the task counts in each. Quota is *promised* if it is reserved for
+// a task that has yet to start.
+
 import { TIERS } from '../../../common/model/job.ts';
 import { memoize } from '../../../common/model/memo.ts';
 import { poolOf } from '../../../common/model/pools.ts';
@@ -58,9 +62,10 @@ const limitsOf = memoize(({ path: role, tierLimits = {}, pools = [], ...own }: R
     .map(({ limits, ...scope }): Limit => ({ ...scope, key: scopeKey(scope), amounts: limits })),
 );
 
+/** True if the task counts in the scope. A scope without a tier or a pool has all tiers or pools. */
 const covers = ({ role, tier, pool }: QuotaScope, task: QuotaScope): boolean =>
-  (tier ?? task.tier) === task.tier &&
-  (pool ?? task.pool) === task.pool &&
+  (tier === undefined || tier === task.tier) &&
+  (pool === undefined || pool === task.pool) &&
   isWithin(task.role, role);
 
 /** Returns the limits that apply to a task, starting with the nearest role. */
@@ -69,7 +74,10 @@ export const limitsOn = (roles: readonly RoleSpec[], task: QuotaScope): readonly
     .flatMap((path) => specsByPath(roles).get(path) ?? [])
     .flatMap((spec) => limitsOf(spec).filter((limit) => covers(limit, task)));
 
-/** Reserved and revocable resources of a task count only in the limits of its tier. */
+/**
+ * Returns how much a task counts in a limit. Its revocable resources, and those for which a
+ * Reservation is charged already, count only in the limits of its tier.
+ */
 export function chargeOf(task: Charge | undefined, scope: QuotaScope): Resources {
   if (task === undefined || !covers(scope, task)) return NO_RESOURCES;
   const { resources, revocable = NO_RESOURCES, reserved = NO_RESOURCES } = task;
@@ -79,7 +87,7 @@ export function chargeOf(task: Charge | undefined, scope: QuotaScope): Resources
 export const totalChargeOf = (tasks: readonly Charge[], scope: QuotaScope): Resources =>
   sumOf(tasks.map((task) => chargeOf(task, scope)));
 
-/** Returns the charge of a task on its agent. It gets the reserved room that `others` leave. */
+/** Returns the charge of a task on its agent. It gets the part of Reservations that `others` leave unused. */
 export function chargeOn(
   agent: AllocatorAgent | undefined,
   task: Allocation,
@@ -91,7 +99,8 @@ export function chargeOn(
 
 /**
  * The rule of every start: the present use and the new task together fit every limit of the task's
- * roles, tier and pool. Returns the first limit that they pass. New work must also leave `promised`.
+ * roles, tier and pool. Returns the first limit that they exceed. For new work, `promisedIn` adds
+ * the quota that is promised to other tasks.
  *
  * There is one exception. Under a forced or over-committed Quota, a successor may take over the
  * amount of its old task. Otherwise an update would take the service down.
@@ -105,7 +114,8 @@ export function findOverrun(
   for (const limit of limitsOn(use.roles, task)) {
     const takesOver =
       inherits?.mayPassLimit && (inherits.wasOverCommitted || use.isOverCommitted(limit));
-    const [charge, exempt] = [chargeOf(task, limit), takesOver ? chargeOf(inherits, limit) : {}];
+    const charge = chargeOf(task, limit);
+    const exempt = takesOver ? chargeOf(inherits, limit) : {};
     for (const [resource, amount] of Object.entries(limit.amounts)) {
       if (amountOf(charge, resource) <= amountOf(exempt, resource)) continue;
       const promised = amountOf(promisedIn(limit), resource);
@@ -116,7 +126,9 @@ export function findOverrun(
   return undefined;
 }
 
-/** Returns a predicate for a task, such as "takes role `web` to cpus 4, above its limit of 3". */
+/**
+ * Returns the end of a sentence about a task: "takes role `web` to cpus 4, above its limit of 3".
+ */
 export function describeOverrun({ limit, resource, total, promised }: Overrun): string {
   const { role, tier, pool, amounts } = limit;
   const text = (amount: number): string => formatQuantity(resource, amount);

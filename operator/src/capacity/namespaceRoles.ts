@@ -1,3 +1,6 @@
+// Reads from the caches which namespaces may use which roles, and reports the changes that can
+// alter that, so that controllers check the affected work again.
+
 import { equalJson } from '../../../common/model/hash.ts';
 import type { RolePath } from '../../../common/model/ids.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
@@ -25,7 +28,10 @@ export type RoleSources = Pick<World, 'namespaces' | 'roles' | 'quotas'>;
 export const gatherRoles = (world: Pick<World, 'roles' | 'quotas'>): Roles =>
   gatherRoleTable(world).roleOf;
 
-/** Does not: show the present statuses of the Roles, so that their writes cost nothing here. */
+/**
+ * Returns the input of `decideAccess`. The statuses of its Roles may be stale, so that a write of a
+ * status does not make it be computed again.
+ */
 export const gatherTenancy = (world: RoleSources): Tenancy =>
   tenancyOf(gatherRoleTable(world).permissions, world.namespaces.list());
 
@@ -33,10 +39,10 @@ export const gatherTenancy = (world: RoleSources): Tenancy =>
 export const gatherNamespaceRole = (world: RoleSources, name: string): RolePath =>
   roleOfNamespace(gatherRoles(world), name, namedRoleOf(world.namespaces.get({ name })));
 
-/** True if a change may have opened or closed the role for the namespace. */
+/** Tests whether one change may have opened or closed this role to this namespace. */
 export type AccessChange = (namespace: string, role: string) => boolean;
 
-const topOf = (role: string) => pathAndAncestors(role).at(-1);
+const topLevelRoleOf = (role: string) => pathAndAncestors(role).at(-1);
 
 /** Reports each change of a Role or a Namespace that can alter the answers of `decideAccess`. */
 export const accessChanges = (world: RoleSources): Source<AccessChange> => ({
@@ -44,26 +50,31 @@ export const accessChanges = (world: RoleSources): Source<AccessChange> => ({
     const seeRole = (event: CacheEvent<RoleObject>): void => {
       const [before, after] = versionsIn(event).map((role) => role && (role.spec.namespaces ?? []));
       if (equalJson(before, after)) return;
-      const [listed, top] = [[before ?? [], after ?? []].flat(), topOf(event.object.spec.path)];
+      // The change affects the whole tree of the role, and all roles for the namespaces that it lists.
+      const listed = [before ?? [], after ?? []].flat();
+      const top = topLevelRoleOf(event.object.spec.path);
       handler(
         (namespace, role) =>
-          topOf(role) === top || (listed.length > 0 && allowsNamespace(listed, namespace)),
+          topLevelRoleOf(role) === top || (listed.length > 0 && allowsNamespace(listed, namespace)),
       );
     };
     const seeNamespace = (event: CacheEvent<KubeObject>): void => {
+      // A Namespace that names a role closes it to other namespaces. `claimOf` returns that role.
       const [before, after] = versionsIn(event).map(claimOf);
       if (before === after && !isNamedRoleChange(event)) return;
       const { name } = event.object.metadata;
-      const isShared = (role: string): boolean =>
+      const isNamedByAnother = (role: string): boolean =>
         world.namespaces
           .list()
           .some((other) => other.metadata.name !== name && claimOf(other) === role);
+      // The change affects this namespace, and the trees of the roles that only it names or named.
       const tops = [before ?? [], after ?? []]
         .flat()
-        .filter((role) => role !== '*' && !isShared(role))
-        .map((role) => topOf(findRole(gatherRoles(world), role) ?? role));
+        .filter((role) => role !== '*' && !isNamedByAnother(role))
+        .map((role) => topLevelRoleOf(findRole(gatherRoles(world), role) ?? role));
       handler(
-        (namespace, role) => namespace === name || (tops.length > 0 && tops.includes(topOf(role))),
+        (namespace, role) =>
+          namespace === name || (tops.length > 0 && tops.includes(topLevelRoleOf(role))),
       );
     };
     const stops = [
@@ -76,8 +87,9 @@ export const accessChanges = (world: RoleSources): Source<AccessChange> => ({
 });
 
 /**
- * Reports the stand-ins for deleted Roles as if they were Role objects. They come and go with the
- * records in the statuses of Quotas, of which the cache of Roles reports nothing.
+ * A deleted Role stays in effect as a stand-in while the status of a Quota records it, so that the
+ * deletion lifts no limit. The cache of Roles knows nothing of stand-ins. This source reports their
+ * coming and going as if they were Role objects.
  */
 export const deletedRoleEvents = (
   world: Pick<World, 'roles' | 'quotas'>,

@@ -5,11 +5,14 @@ import type { World } from '../runtime/world.ts';
 
 const selectPerAgent = filterOnce<ServiceJobObject>(isPerAgent);
 
-/** Returns the jobs that take a part of every matching agent. */
+/** Returns the ServiceJobs that run one task on every matching agent, as a DaemonSet does. */
 export const perAgentJobs = ({ serviceJobs }: World): readonly ServiceJobObject[] =>
   selectPerAgent(serviceJobs.list());
 
-/** Returns a text that changes when these jobs may take another part: with an edit, or its rollout. */
+/**
+ * Returns a cache key that changes whenever these jobs may need other room: when one is edited, or
+ * its update advances.
+ */
 export const perAgentVersion = (world: World): string =>
   perAgentJobs(world)
     .map(

@@ -15,7 +15,8 @@ interface Sources {
 
 /**
  * Records each node's pool in the cached Node, so that every reader sees a change of Pools as a
- * change of nodes. The nodes of a pool beyond `MAX_POOLS` stay in the default pool.
+ * change of nodes. One Pool object can define many pools, one for each value of a label. Only
+ * `MAX_POOLS` pools are accepted, and the nodes of further ones stay in the default pool.
  */
 export class PoolBook {
   readonly #sources: Sources;
@@ -23,7 +24,8 @@ export class PoolBook {
   readonly #sizes = new Map<string, number>();
   #objects: readonly PoolObject[] = [];
   #accepted: ReadonlySet<string> = new Set();
-  #hasOtherPools = false;
+  /** True if a pool has got its first node, or lost its last, since `#accepted` was computed. */
+  #hasPoolComeOrGone = false;
 
   constructor(sources: Sources) {
     this.#sources = sources;
@@ -32,7 +34,7 @@ export class PoolBook {
       this.#count(before, -1);
     });
     sources.nodes.subscribe(() => {
-      if (this.#hasOtherPools && this.#accept()) this.#reviseAll();
+      if (this.#hasPoolComeOrGone && this.#updateAccepted()) this.#reviseAll();
     });
     sources.pools.subscribe((event) => {
       const [before, now] = versionsIn(event).map(definitionOf);
@@ -40,7 +42,7 @@ export class PoolBook {
       this.#objects = sources.pools.list();
       this.#sizes.clear();
       for (const node of sources.nodes.list()) this.#count(node, 1);
-      this.#accept();
+      this.#updateAccepted();
       this.#reviseAll();
     });
   }
@@ -57,13 +59,13 @@ export class PoolBook {
     if (name === undefined) return;
     const before = this.#sizes.get(name) ?? 0;
     addCount(this.#sizes, name, by);
-    this.#hasOtherPools ||= before === 0 || before + by === 0;
+    this.#hasPoolComeOrGone ||= before === 0 || before + by === 0;
   }
 
-  /** Returns true if other pools than before are within the limit. */
-  #accept(): boolean {
+  /** Computes which pools are within `MAX_POOLS`. Returns true if the result has changed. */
+  #updateAccepted(): boolean {
     const before = [...this.#accepted];
-    this.#hasOtherPools = false;
+    this.#hasPoolComeOrGone = false;
     this.#accepted = new Set(poolsWithinLimit(this.#objects, this.#sizes.keys()));
     return !equalJson(before, [...this.#accepted]);
   }

@@ -4,8 +4,10 @@ import type { PoolObject } from '../../../common/schema/mezzoKinds.ts';
 import { inPrecedence, poolForLabels, poolNamed } from '../../../common/schema/poolTable.ts';
 
 /**
- * Says what to do about the name of a pool that no node can be in. Returns undefined for a pool that
- * can have nodes. `live` has the names of the pools with agents.
+ * Returns advice for a user who has named a pool that no node can be in, as by a typo. Returns
+ * undefined for a pool that can have nodes. `live` has the names of the pools with agents.
+ * A Pool object defines one pool of its own name, or with `spec.byLabel` one pool `NAME/VALUE` for
+ * each value of that label.
  */
 export function correctionOf(
   name: string,
@@ -13,12 +15,17 @@ export function correctionOf(
   live: readonly string[],
 ): string | undefined {
   const pool = poolNamed(objects, name);
-  if (pool === undefined) return remedy(name, objects, live);
+  if (pool === undefined) return adviceOnUnknownPool(name, objects, live);
+  // A Pool of higher precedence may select the same nodes.
   const taker = poolForLabels(objects, pool.selector)?.name ?? name;
   return taker === name ? undefined : `pool ${taker} takes all its nodes, so write ${taker}`;
 }
 
-function remedy(name: string, objects: readonly PoolObject[], live: readonly string[]): string {
+function adviceOnUnknownPool(
+  name: string,
+  objects: readonly PoolObject[],
+  live: readonly string[],
+): string {
   const [objectName] = name.split('/');
   const object = inPrecedence(objects).find(({ metadata }) => metadata.name === objectName);
   if (object === undefined) {

@@ -31,14 +31,16 @@ class PoolSums {
 
   constructor({ pods, nodes }: Sources) {
     this.#table = taskTableOf(pods);
-    // No agent has a pool yet, so the stored Pods are counted once: with their nodes.
+    // `track` first replays the stored objects. No agent has a pool during the replay of the Pods,
+    // so they are counted only once, by the replay of their nodes.
     pods.track((before, after) => {
       if (this.#poolOfAgent.size === 0 || !changesCharge({ before, after })) return;
       this.#count(before, -1);
       this.#count(after, 1);
     });
     nodes.track((before, after) => {
-      const [agent = '', pool] = [(after ?? before)?.metadata.name, after?.status?.pool?.name];
+      const agent = (after ?? before)?.metadata.name ?? '';
+      const pool = after?.status?.pool?.name;
       if (this.#poolOfAgent.get(agent) === pool) return;
       for (const pod of pods.byIndex('node', agent)) this.#count(pod, -1);
       if (pool === undefined) this.#poolOfAgent.delete(agent);

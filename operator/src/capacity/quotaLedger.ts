@@ -1,6 +1,6 @@
 /**
- * The ledger of promised quota. New work, and a new promise, must fit beside what is used and what
- * is promised. The ledger is derived, and nothing of it is stored.
+ * Derives the ledger of *promises*: quota that is reserved for tasks that have yet to start. New
+ * work, and a new promise, must fit beside what is used and what is promised. Nothing of it is stored.
  *
  * | kind       | promised to                                                                     |
  * |------------|---------------------------------------------------------------------------------|
@@ -9,7 +9,8 @@
  * | `rollback` | a job whose update has made it smaller                                          |
  *
  * Under each limit, an instance counts its size less the charge of the live tasks that it replaces.
- * An entry leaves out what earlier entries count for the same instance, or for a rollback's job.
+ * Nothing counts twice: a second promise to an instance has only what exceeds the first, and a
+ * rollback has only what exceeds the other promises to its job.
  *
  * Example: role `org/web` preempts 2 CPUs of `org/batch` for an instance with 3. While the victim
  * stops, the ledger has 3 CPUs under the limit of `org/web`, and 1 under that of `org`.
@@ -57,12 +58,16 @@ interface Promisee {
   readonly jobKey: string;
   readonly instance?: number;
   readonly framework?: FrameworkId;
-  /** Unset for a hold, whose quota only a pass can give to a higher rank. */
+  /**
+   * Lets a task that could preempt this one use the promise. Unset for a hold, which only a pass
+   * can give away.
+   */
   readonly rank?: Pick<TaskGroup, 'role' | 'tier' | 'priority'>;
 }
 
 export type QuotaLedger = readonly LedgerEntry[];
 
+/** A promise of the kind `start`. */
 export interface PromisedStart
   extends Omit<HeldInstance, 'tier'>,
     Pick<TaskGroup, 'jobKey' | 'role' | 'tier' | 'priority'> {
@@ -89,32 +94,34 @@ interface Cluster {
 
 /** Returns the entries of all promises. It reads the tasks only of agents with reservations. */
 export function quotaLedgerOf(cluster: Cluster, promises: Promises): QuotaLedger {
-  const { starts, rollbacks: kept } = promises;
+  const { starts, rollbacks } = promises;
   // Only the instances of these jobs can have more than one promise.
-  const repeated = new Set([
+  const mayRepeat = new Set([
     ...cluster.holds.filter(({ isAssumed }) => isAssumed).map(({ heldFor }) => heldFor),
     ...starts.map(({ jobKey }) => jobKey),
   ]);
+  /** What is promised so far, by instance and limit. */
   const counted = new Map<string, Resources>();
   const entries: LedgerEntry[] = [];
-  const enter = (own: QuotaLedger): void => {
-    for (const entry of own) {
-      if (!repeated.has(entry.jobKey)) entries.push(entry);
+  const enter = (ofOnePromise: QuotaLedger): void => {
+    for (const entry of ofOnePromise) {
+      if (!mayRepeat.has(entry.jobKey)) entries.push(entry);
       else {
         const key = `${entry.jobKey}#${entry.instance} ${entry.limit.key}`;
-        const promised = subtract(entry.promised, counted.get(key) ?? {});
-        counted.set(key, add(promised, counted.get(key) ?? {}));
+        const earlier = counted.get(key) ?? {};
+        const promised = subtract(entry.promised, earlier);
+        counted.set(key, add(promised, earlier));
         if (!isEmpty(promised) || !isEmpty(entry.held)) entries.push({ ...entry, promised });
       }
     }
   };
   for (const hold of cluster.holds) enter(entriesOfHold(cluster, hold));
   for (const start of starts) {
-    const room = { ...start, ...NO_ROOM, heldFor: start.jobKey };
+    const room = { ...start, ...EMPTY_HOLD, heldFor: start.jobKey };
     enter(entriesOf(cluster, { kind: 'start', jobKey: start.jobKey, rank: start }, room, start));
   }
-  const byJob = Map.groupBy(kept.length === 0 ? [] : entries, ({ jobKey }) => jobKey);
-  const rollbacks = kept.flatMap((quota) => {
+  const byJob = Map.groupBy(rollbacks.length === 0 ? [] : entries, ({ jobKey }) => jobKey);
+  const ofRollbacks = rollbacks.flatMap((quota) => {
     const launches = promises.launches
       .filter(({ jobKey }) => jobKey === quota.jobKey)
       .map((task) => chargeOn(cluster.factsOf(task.agent)?.agent, task));
@@ -122,11 +129,12 @@ export function quotaLedgerOf(cluster: Cluster, promises: Promises): QuotaLedger
       add(promisedIn(byJob.get(quota.jobKey) ?? [], limit), totalChargeOf(launches, limit)),
     );
   });
-  return entries.concat(rollbacks.filter(({ promised }) => !isEmpty(promised)));
+  return entries.concat(ofRollbacks.filter(({ promised }) => !isEmpty(promised)));
 }
 
-const lastEntries = memoize(
-  (_roles: readonly RoleSpec[]) => new WeakMap<Allocation, [pool: string, QuotaLedger]>(),
+const entryCacheFor = memoize(
+  (_roles: readonly RoleSpec[]) =>
+    new WeakMap<Allocation, { pool: string; entries: QuotaLedger }>(),
 );
 
 /** The entries of most holds depend only on the roles and the agent's pool, so they are derived once. */
@@ -135,18 +143,28 @@ function entriesOfHold(cluster: Cluster, hold: Allocation): QuotaLedger {
   if (holder === undefined) return [];
   const derive = () => entriesOf(cluster, { kind: 'hold', jobKey, framework }, hold, holder);
   const agent = cluster.factsOf(hold.agent)?.agent;
-  const readsMore = holder.replaces.some((task) => task.agent !== hold.agent);
-  if (readsMore || agent?.reservations.length) return derive();
-  const [known, pool] = [lastEntries(cluster.roles), poolOf(agent).name];
-  let last = known.get(hold);
-  if (last?.[0] !== pool) known.set(hold, (last = [pool, derive()]));
-  return last[1];
+  const replacesElsewhere = holder.replaces.some((task) => task.agent !== hold.agent);
+  if (replacesElsewhere || agent?.reservations.length) return derive();
+  const cache = entryCacheFor(cluster.roles);
+  const pool = poolOf(agent).name;
+  const cached = cache.get(hold);
+  if (cached?.pool === pool) return cached.entries;
+  const entries = derive();
+  cache.set(hold, { pool, entries });
+  return entries;
 }
 
-const NO_ROOM = { kind: 'hold', framework: JOBS_FRAMEWORK, resources: {}, revocable: {} } as const;
+/** A promised start keeps no room, so it is counted like a hold of size zero. */
+const EMPTY_HOLD = {
+  kind: 'hold',
+  framework: JOBS_FRAMEWORK,
+  resources: {},
+  revocable: {},
+} as const;
 
 type Instance = HeldInstance & Pick<PromisedStart, 'pool'>;
 
+/** Returns one entry for each limit of an instance. `room` is what its hold keeps so far. */
 function entriesOf(
   { roles, factsOf }: Cluster,
   to: Promisee,
@@ -162,18 +180,20 @@ function entriesOf(
     tier,
     pool,
   });
-  // Reserved room goes to the tasks first, and then to the holds in their order.
+  // What a Reservation covers is charged already, so the charge depends on how much of the agent's
+  // Reservations is left. They go to the tasks first, and then to the holds in their order.
   const { task: tasks = [], hold: holds = [] } = Object.groupBy(
     agent?.reservations.length ? allocations : [],
     ({ kind }) => kind,
   );
-  const at = holds.findIndex(
+  const ownAt = holds.findIndex(
     (each) => each.heldFor === room.heldFor && each.holder?.instance === instance.instance,
   );
-  const earlier = at < 0 ? holds : holds.slice(0, at);
+  const earlier = ownAt < 0 ? holds : holds.slice(0, ownAt);
   const ending = [...replaces, ...earlier.flatMap(({ holder }) => holder?.replaces ?? [])];
-  const held = chargeFor(room, () => [...tasks, ...earlier.map((each) => asTask(each, each))]);
-  const whole = chargeFor(instance, () => [
+  const heldNow = chargeFor(room, () => [...tasks, ...earlier.map((each) => asTask(each, each))]);
+  // At the start, the replaced tasks have ended, and the earlier holds have their full sizes.
+  const atStart = chargeFor(instance, () => [
     ...ending.reduce(without, tasks),
     ...earlier.map((each) => asTask(each, each.holder ?? each)),
   ]);
@@ -185,9 +205,9 @@ function entriesOf(
   };
   return limits
     .map((limit) => {
-      const promised = subtract(chargeOf(whole, limit), totalChargeOf(replaced, limit));
+      const promised = subtract(chargeOf(atStart, limit), totalChargeOf(replaced, limit));
       const inherited = min(promised, chargeOf(inherits, limit));
-      return { ...shared, limit, promised, held: chargeOf(held, limit), inherited };
+      return { ...shared, limit, promised, held: chargeOf(heldNow, limit), inherited };
     })
     .filter((entry) => !isEmpty(entry.promised) || !isEmpty(entry.held));
 }
@@ -207,6 +227,7 @@ function without(tasks: Allocation[], task: Allocation): Allocation[] {
   return at < 0 ? tasks : tasks.toSpliced(at, 1);
 }
 
+/** Enters a rollback's total under the cluster-wide limits, and its part in each pool under that pool's limits. */
 function rollbackEntriesOf(
   roles: readonly RoleSpec[],
   { jobKey, resources: total, inPools = [], ...rank }: RollbackQuota,
@@ -232,7 +253,10 @@ export const promisedIn = (
   partOf = ({ promised }: LedgerEntry) => promised,
 ): Resources => sumOf(ledger.filter(({ limit }) => limit.key === key).map(partOf));
 
-/** A task that starts uses the entries of its instance, and then its job's rollback quota. */
+/**
+ * Returns the ledger after a task has started. The task uses up the entries of its instance, and
+ * takes the rest from its job's rollback quota.
+ */
 export function afterStart(
   ledger: QuotaLedger,
   task: Charge & { readonly jobKey?: string | undefined },
@@ -250,11 +274,17 @@ export function afterStart(
   });
 }
 
-/** Returns what a consumption lacks of an entry. It has the held room already, except in tiers. */
+/**
+ * Returns the part of an entry that the allocator's consumption does not include yet. The
+ * consumption of roles and pools includes held room, and that of tiers does not.
+ */
 export const beyondConsumed = ({ limit, promised, held }: LedgerEntry): Resources =>
   limit.tier === undefined ? subtract(promised, held) : promised;
 
-/** Adds entries to a consumption. It subtracts the held room of `own`, which the asker will use. */
+/**
+ * Returns the consumption against which one task is checked. It adds the promises to `others`, and
+ * subtracts the room that is held for the task itself (`own`), which would otherwise count twice.
+ */
 export function withPromised(
   use: RoleConsumption,
   others: QuotaLedger,
@@ -263,7 +293,8 @@ export function withPromised(
   let { consumed, tierUse = new Map() } = use;
   const isHere = ({ limit }: LedgerEntry): boolean => limit.pool === use.pool;
   for (const entry of others.filter(isHere)) {
-    const [{ role, tier }, more] = [entry.limit, beyondConsumed(entry)];
+    const { role, tier } = entry.limit;
+    const more = beyondConsumed(entry);
     if (isEmpty(more)) continue;
     if (tier === undefined) consumed = patched(consumed, [role], (sum = {}) => add(sum, more));
     else

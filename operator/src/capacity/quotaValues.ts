@@ -1,3 +1,6 @@
+// Says which guarantees and limits of a Quota apply. They can differ from its spec, because Mezzo
+// validates each spec, and records the last accepted one in `status.inEffect`.
+
 import { memoize } from '../../../common/model/memo.ts';
 import type { QuotaObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseLimits, parseResources } from '../../../common/schema/quantity.ts';
@@ -20,11 +23,13 @@ export function quotaInEffect(quota: QuotaObject | undefined): QuotaValues {
   const { spec, status, metadata } = quota;
   if (hasSubstituteLimits(quota))
     return { ...quotaAsked(quota), fault: { kind: 'unreadable', quota: metadata.name } };
-  const judged = status?.inEffect;
-  const holds =
-    spec.force === true || judged === undefined || judged.generation === (metadata.generation ?? 0);
-  if (holds) return quotaAsked(quota);
-  if (wasAccepted(quota)) return valuesOf(judged);
+  const recorded = status?.inEffect;
+  const specApplies =
+    spec.force === true ||
+    recorded === undefined ||
+    recorded.generation === (metadata.generation ?? 0);
+  if (specApplies) return quotaAsked(quota);
+  if (wasAccepted(quota)) return valuesOf(recorded);
   const fault = { kind: 'refused', quota: metadata.name } as const;
   return { ...withoutGuarantees(quotaAsked(quota)), fault };
 }

@@ -1,3 +1,8 @@
+// Joins the Role and Quota objects by path into the table of roles that all decisions read.
+// `joinByPath` builds the whole table. A cluster can have thousands of roles, so `updateLatest`
+// first tries to patch the previous table. Both keep unchanged parts identical, because readers
+// memoize on them.
+
 import { changedRows, type RowChange } from '../../../common/model/changedRows.ts';
 import { countWhile } from '../../../common/model/countWhile.ts';
 import { equalJson } from '../../../common/model/hash.ts';
@@ -21,9 +26,12 @@ import { quotaInEffect, withoutGuarantees } from './quotaValues.ts';
 export interface RoleTable {
   /** Sorted by path. */
   readonly specs: readonly RoleSpec[];
-  /** Includes a stand-in for each deleted Role whose Quota still limits a namespace. Unordered. */
+  /**
+   * Unordered. If a Role is deleted while its Quota still limits a namespace, a *stand-in* with the
+   * Role's permissions stays here, so that the deletion lifts no limit.
+   */
   readonly roleOf: ReadonlyMap<RolePath, RoleObject>;
-  /** Like `roleOf`, but a new status or Quota leaves it the same object. Read only the specs in it. */
+  /** Like `roleOf`, but keeps its identity when only a status or a Quota changes. Read only the specs in it. */
   readonly permissions: ReadonlyMap<RolePath, RoleObject>;
   readonly quotaOf: ReadonlyMap<RolePath, QuotaObject>;
   /** Paths that have a Quota but no Role at or below them. These quotas hold no guarantee. */
@@ -59,8 +67,7 @@ export function roleNotFound(path: string): ConditionValue {
 
 /**
  * Builds the role table. If two objects have the same path, the older object applies, and ties are
- * broken by name. An object cache returns the same list until its contents change, so the lists are
- * the keys.
+ * broken by name. It is memoized on the two lists, which a cache keeps until its contents change.
  */
 export const roleTableOf = memoizePair(
   (roles: readonly RoleObject[], quotas: readonly QuotaObject[]) => {
@@ -81,46 +88,61 @@ let latest:
   | undefined;
 
 /**
- * Enters new and changed objects into the latest table. Deletions, shadowed objects and stand-ins
- * affect other objects too, so it leaves those to `joinByPath`.
+ * Patches the latest table with the new and changed objects. This function and its steps return
+ * undefined if a change can affect other objects, as deletions, shadowed objects and stand-ins can.
+ * The table must then be built anew.
  */
 function updateLatest(roles: readonly RoleObject[], quotas: readonly QuotaObject[]) {
-  const ofRoles = latest && changedRows(latest.roles, roles, objectName);
-  const ofQuotas = latest && changedRows(latest.quotas, quotas, objectName);
-  return ofRoles && ofQuotas?.reduce(withQuota, ofRoles.reduce(withRole, latest?.table));
+  if (latest === undefined) return undefined;
+  const roleChanges = changedRows(latest.roles, roles, objectName);
+  const quotaChanges = changedRows(latest.quotas, quotas, objectName);
+  if (roleChanges === undefined || quotaChanges === undefined) return undefined;
+  const withRoles = roleChanges.reduce<RoleTable | undefined>(withRole, latest.table);
+  return quotaChanges.reduce(withQuota, withRoles);
 }
 
 function withRole(table: RoleTable | undefined, [before, role]: RowChange<RoleObject>) {
+  if (table === undefined) return undefined;
   const path = rolePath(role.spec.path);
-  const roleOf = table && withVersion(table.roleOf, path, [before, role]);
-  if (!table || !roleOf) return undefined;
+  const roleOf = withVersion(table.roleOf, path, [before, role]);
+  if (roleOf === undefined) return undefined;
   if (equalJson(before?.spec, role.spec)) return { ...table, roleOf };
+  // A Quota above that had no Role so far gets its guarantees now.
   const above = pathAndAncestors(path).filter((each) => table.withoutRole.has(each));
   const next = { ...table, roleOf, permissions: roleOf };
   return [path, ...above.map(rolePath)].reduce(withSpec, next);
 }
 
 function withQuota(table: RoleTable | undefined, [before, quota]: RowChange<QuotaObject>) {
+  if (table === undefined) return undefined;
   const path = rolePath(quota.spec.role);
-  const quotaOf = table && withVersion(table.quotaOf, path, [before, quota]);
-  if (!table || !quotaOf || quotaOf === table.quotaOf) return quotaOf && table;
-  const [former = [], records = []] = [before?.status?.roles, quota.status?.roles];
-  const hasBlockingPod = [...former, ...records].some((record) => !storedRole(table, record.path));
-  if (hasBlockingPod && !equalJson(former, records)) return undefined;
-  // New `specs` would make every reader compute again what follows from them.
-  const isSame = before && equalJson(quotaInEffect(before), quotaInEffect(quota));
-  return isSame ? { ...table, quotaOf } : withSpec({ ...table, quotaOf }, path);
+  const quotaOf = withVersion(table.quotaOf, path, [before, quota]);
+  if (quotaOf === undefined) return undefined;
+  if (quotaOf === table.quotaOf) return table;
+  // Stand-ins are made from the Roles that a Quota's status records.
+  const oldRecords = before?.status?.roles ?? [];
+  const records = quota.status?.roles ?? [];
+  const hasStandIn = [...oldRecords, ...records].some((record) => !storedRole(table, record.path));
+  if (hasStandIn && !equalJson(oldRecords, records)) return undefined;
+  const hasSameValues = before && equalJson(quotaInEffect(before), quotaInEffect(quota));
+  return hasSameValues ? { ...table, quotaOf } : withSpec({ ...table, quotaOf }, path);
 }
 
-/** Enters an object if it has its path. Returns undefined if it may gain or lose it to another. */
+/**
+ * Returns `winners`, the objects in effect by path, with the new version of one object. Returns
+ * undefined if the change may alter which object wins a path.
+ */
 function withVersion<T extends Policy>(
   winners: ReadonlyMap<RolePath, T>,
   path: RolePath,
   [before, now]: RowChange<T>,
 ): ReadonlyMap<RolePath, T> | undefined {
   const isDeleted = before?.metadata.deletionTimestamp !== now.metadata.deletionTimestamp;
-  if (isDeleted || byAge(before ?? now, now) !== 0) return undefined;
+  const hasOtherAge = before !== undefined && byAge(before, now) !== 0;
+  if (isDeleted || hasOtherAge) return undefined;
+  // The object already wins this path, or it is new and the path is free.
   if (winners.get(path) === before) return patched(winners, [path], () => now);
+  // A new status of a shadowed object changes nothing.
   return equalJson(before?.spec, now.spec) ? winners : undefined;
 }
 
@@ -159,7 +181,8 @@ function joinByPath(roles: readonly RoleObject[], quotas: readonly QuotaObject[]
 }
 
 function specOf(table: Omit<RoleTable, 'specs'>, path: RolePath): RoleSpec {
-  const [role, values] = [table.roleOf.get(path), quotaInEffect(table.quotaOf.get(path))];
+  const role = table.roleOf.get(path);
+  const values = quotaInEffect(table.quotaOf.get(path));
   return {
     path,
     weightMilli: Math.round((role?.spec.weight ?? 1) * 1000),
@@ -187,7 +210,11 @@ function sharingOf(role: RoleObject | undefined): Pick<RoleSpec, 'sharing'> {
   };
 }
 
-/** Returns the roles for the division into shares. A limit there would let reclaim evict the excess. */
+/**
+ * Returns the roles from which fair shares are computed: without the limits of refused or
+ * unreadable Quotas. Such a limit stops new tasks, but must not lower a share, or reclaim would
+ * evict running tasks.
+ */
 export const withoutRefusedLimits = memoize((specs: readonly RoleSpec[]): readonly RoleSpec[] =>
   specs.some(({ fault }) => fault)
     ? specs.map((spec) => (spec.fault ? { ...spec, limits: {}, tierLimits: {}, pools: [] } : spec))

@@ -1,3 +1,7 @@
+// An update can make a ServiceJob smaller, say from 10 CPUs to 6. If other work took the freed 4
+// CPUs of quota, the job could not roll back. So those 4 CPUs stay reserved until the update ends.
+// `status.update.held` records the 10, and this file subtracts what the job uses now.
+
 import { equalJson } from '../../../common/model/hash.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import { jobKeyOf, type TaskGroup } from '../../../common/model/job.ts';
@@ -62,6 +66,7 @@ interface RunningUpdate {
   readonly start: RollbackQuota;
   /** The running sum of the job's tasks that have not ended, by pool. */
   readonly used: ByPool;
+  /** `start` less `used`; undefined if nothing is left. */
   readonly quota: RollbackQuota | undefined;
 }
 
@@ -70,44 +75,45 @@ class RollbackBook {
   readonly #world: RollbackQuotaSources;
   /** The keys are the uids of the jobs. */
   readonly #updates = new Map<string | undefined, RunningUpdate>();
-  #listed: { readonly roles: unknown; readonly quotas: readonly RollbackQuota[] } | undefined;
+  #cachedList: { readonly roles: unknown; readonly quotas: readonly RollbackQuota[] } | undefined;
   /** True if a node has changed its pool, so that the tasks must be added up again. */
-  #hasMoves = false;
+  #hasPoolChanged = false;
 
   constructor(world: RollbackQuotaSources) {
     this.#world = world;
     world.pods.track((before, after) => {
       if (this.#updates.size === 0) return;
-      const [former, present] = [this.#chargeOf(before), this.#chargeOf(after)];
+      const former = this.#chargeOf(before);
+      const present = this.#chargeOf(after);
       if (equalJson(former, present)) return;
       if (former !== undefined) this.#charge(former, subtract);
       if (present !== undefined) this.#charge(present, add);
     });
     world.nodes.track((before, after) => {
-      this.#hasMoves ||= this.#updates.size > 0 && isInOtherPool(before, after);
+      this.#hasPoolChanged ||= this.#updates.size > 0 && isInOtherPool(before, after);
     });
     world.serviceJobs.track((before, after) => {
-      const start = after && startOf(after);
+      const start = after && quotaAtStartOf(after);
       if (start === undefined) {
-        if (this.#updates.delete(before?.metadata.uid)) this.#listed = undefined;
-      } else if (!equalJson(this.#updates.get(start.jobUid)?.start, start)) this.#count(start);
+        if (this.#updates.delete(before?.metadata.uid)) this.#cachedList = undefined;
+      } else if (!equalJson(this.#updates.get(start.jobUid)?.start, start)) this.#recount(start);
     });
   }
 
   list(): readonly RollbackQuota[] {
     if (this.#updates.size === 0) return NO_QUOTAS;
-    if (this.#hasMoves) for (const { start } of this.#updates.values()) this.#count(start);
-    this.#hasMoves = false;
+    if (this.#hasPoolChanged) for (const { start } of this.#updates.values()) this.#recount(start);
+    this.#hasPoolChanged = false;
     const { specs } = gatherRoleTable(this.#world);
-    if (this.#listed?.roles === specs) return this.#listed.quotas;
+    if (this.#cachedList?.roles === specs) return this.#cachedList.quotas;
     const quotas = [...this.#updates.values()].flatMap(
       ({ quota }) => (quota && underQuotas(quota, specs)) ?? [],
     );
-    this.#listed = { roles: specs, quotas: quotas.length === 0 ? NO_QUOTAS : quotas };
-    return this.#listed.quotas;
+    this.#cachedList = { roles: specs, quotas: quotas.length === 0 ? NO_QUOTAS : quotas };
+    return this.#cachedList.quotas;
   }
 
-  #count(start: RollbackQuota): void {
+  #recount(start: RollbackQuota): void {
     const pods = this.#world.pods.byIndex('jobUid', start.jobUid);
     const used = pods.map((pod) => this.#usedBy(pod));
     this.#set(start, sumsByKey(used.map(({ name, resources }) => [name, resources])));
@@ -135,7 +141,7 @@ class RollbackBook {
 
   #set(start: RollbackQuota, used: ByPool): void {
     const quota = reducedBy(start, used);
-    if (!equalJson(quota, this.#updates.get(start.jobUid)?.quota)) this.#listed = undefined;
+    if (!equalJson(quota, this.#updates.get(start.jobUid)?.quota)) this.#cachedList = undefined;
     this.#updates.set(start.jobUid, { start, used, quota });
   }
 }
@@ -178,7 +184,7 @@ const rolesWithQuota = memoize(
 );
 
 /** Returns what the job had when its update began, or undefined if no update is running. */
-function startOf({ metadata, spec, status }: ServiceJobObject): RollbackQuota | undefined {
+function quotaAtStartOf({ metadata, spec, status }: ServiceJobObject): RollbackQuota | undefined {
   const { held, state, finishedAt } = status?.update ?? {};
   const isOver = finishedAt !== undefined || state === 'FAILED' || state === 'ABORTED';
   if (held === undefined || isOver || metadata.deletionTimestamp !== undefined) return undefined;
@@ -204,8 +210,9 @@ export function heldInPoolsOf(
 }
 
 /**
- * Returns the job's `status.update` without the quota of reclaimed tasks. That quota is owed to
- * another role, so it must not become rollback quota when they end.
+ * Returns the job's `status.update` with `held` lowered by the tasks that reclaim evicts. Their
+ * quota goes to another role, so it must not become rollback quota when they end. Returns undefined
+ * if nothing changes.
  */
 export function withoutQuotaOf(
   { nodes }: Pick<World, 'nodes'>,

@@ -1,3 +1,6 @@
+// Computes the free resources of an agent as one role sees them. A role may use the unreserved
+// room, and the idle part of the Reservations for itself or its ancestors.
+
 import {
   add,
   min,
@@ -61,7 +64,10 @@ export function freeParts(agent: AllocatorAgent, role: string, allocations: read
   return { reserved, unreserved };
 }
 
-/** Returns the agent's capacity, with the reserved room that returns once the role has quota for it. */
+/**
+ * Returns the agent's capacity for a role. It includes the role's suspended Reservations
+ * (`withheld`), which come back into effect once the role has quota for them.
+ */
 export const totalFor = (
   { total, withheld }: Pick<AllocatorAgent, 'total' | 'withheld'>,
   role: string,
@@ -81,13 +87,16 @@ export const roomBeside = (agent: AllocatorAgent, taken: readonly Allocation[]):
   hasHolds: taken.some(({ kind }) => kind === 'hold'),
 });
 
-/** Adds up the free resources that are not reserved, for each group of agents. */
+/**
+ * Adds up the free resources that are not reserved, separately for untainted and tainted agents.
+ */
 export function freeOn(
   agents: readonly AllocatorAgent[],
   roomOn: (agent: AllocatorAgent) => Pick<AgentRoom, 'taken'>,
 ): ClusterTotals['free'] {
+  const roleWithoutReservations = '';
   const unreservedOn = (agent: AllocatorAgent): Resources =>
-    roomFor(agent, '', roomOn(agent).taken).resources;
+    roomFor(agent, roleWithoutReservations, roomOn(agent).taken).resources;
   const freeIn = (backing: Backing): Resources =>
     sumOf(agents.filter((agent) => freeBackingOf(agent) === backing).map(unreservedOn));
   return { untainted: freeIn('untainted'), tainted: freeIn('tainted') };

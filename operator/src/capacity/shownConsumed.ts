@@ -4,9 +4,13 @@ import { scopeKey } from './limits.ts';
 import { entriesUnder, promisedIn, type QuotaLedger } from './quotaLedger.ts';
 
 /**
- * Returns the consumption that users see, given what the allocator has `charged` to a role.
- * Held room counts only with quota that it has already: not with what its victims still use, and
- * above a limit only with what a successor has taken over from its ended task.
+ * Returns the consumption of a role that users see. The allocator's figure, `charged`, counts holds
+ * like tasks, and could show a role above a limit that its Pods keep. So held room is left out in
+ * two cases:
+ * 1. The tasks that the hold's instance replaces still count in the limit. Only the rest of the
+ * hold, which the ledger calls `promised`, is shown.
+ * 2. The held room would exceed the limit. With a limit of 10 CPUs, tasks of 9 and a hold of 3,
+ * users see 10. The quota that a successor has `inherited` from its ended task is always shown.
  */
 export function shownConsumed(
   ledger: QuotaLedger,
@@ -20,9 +24,10 @@ export function shownConsumed(
       charged,
       promisedIn(entriesUnder(ledger, limit), limit, (entry) => subtract(entry.held, entry[part])),
     );
-  const once = withHoldsUpTo('promised');
+  const withPromises = withHoldsUpTo('promised');
   const excess = Object.entries(scope.limits)
-    .map(([name, most]) => [name, amountOf(once, name) - most] as const)
+    .map(([name, most]) => [name, amountOf(withPromises, name) - most] as const)
     .filter(([, amount]) => amount > 0);
-  return max(withHoldsUpTo('inherited'), subtract(once, Object.fromEntries(excess)));
+  const withinLimits = subtract(withPromises, Object.fromEntries(excess));
+  return max(withHoldsUpTo('inherited'), withinLimits);
 }

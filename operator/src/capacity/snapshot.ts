@@ -1,3 +1,6 @@
+// Turns the tasks, offers and holds of agents into the `Allocation`s that the allocator counts. A
+// hold is *open*, and counts, only until its instance has a task.
+
 import {
   agentId,
   type FrameworkId,
@@ -59,6 +62,9 @@ export function openHolds<Target extends HoldTarget>(
   return holds.filter((hold) => !byJob.get(hold.jobKey)?.some((task) => endsHold(task, hold)));
 }
 
+/**
+ * True if the task is the one for which the hold was made, and not the old task that it replaces.
+ */
 const endsHold = (
   task: TaskView | undefined,
   { instance, purpose, movedPod }: HoldTarget,
@@ -68,7 +74,7 @@ const endsHold = (
   (movedPod === undefined || movedPod !== task.pod.metadata.uid) &&
   (purpose.endsWith === 'anyTask' || !isLeaving(task));
 
-/** True if the instance has a cached task that is not being stopped. */
+/** True if the hold's instance has started: it has a cached task that is not being stopped. */
 export const isUsed = ({ pods }: Pick<World, 'pods'>, hold: HoldTarget): boolean =>
   heldPodsOf(pods)
     .of(hold)

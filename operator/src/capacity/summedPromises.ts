@@ -1,15 +1,20 @@
+// The quota ledger lists *promises*: quota that is reserved for tasks that have yet to start. After
+// the loss of a zone it has thousands, and each waiting task is checked against them. This file
+// adds up similar entries once for each ledger, so that such a check reads only a few.
+
 import { memoize } from '../../../common/model/memo.ts';
 import { subtract, sumOf } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { beyondConsumed, type LedgerEntry, type QuotaLedger } from './quotaLedger.ts';
 
-/** A sum belongs to no job, and has only what the consumption lacks of its entries. */
+/** A sum belongs to no job. Its `promised` leaves out the held room, which is consumed already. */
 const SUM = { jobKey: '*', held: {} };
 
 const totalOf = (entries: QuotaLedger = []) => sumOf(entries.map(beyondConsumed));
 
 const byRole = memoize((all: QuotaLedger) => Map.groupBy(all, ({ limit }): string => limit.role));
 
+/** Adds up the entries of one role by limit and rank. `byJob` lets a task subtract its own job's. */
 const sumsOf = memoize((ofRole: QuotaLedger) => {
   const alike = Map.groupBy(
     ofRole.filter(({ kind }) => kind !== 'rollback'),
@@ -23,8 +28,9 @@ const sumsOf = memoize((ofRole: QuotaLedger) => {
 });
 
 /**
- * Returns the entries under the limits of a task's role and its ancestors, the topmost first. Holds
- * and starts of other workloads become one entry per limit and rank: a lost zone leaves thousands.
+ * Returns the entries under the limits of a task's role and its ancestors, the topmost role first.
+ * Quota for rollbacks stays as it is. The other promises become one entry for each limit and rank,
+ * without those to the task's own job.
  */
 export function withSummedPromises(
   ledger: QuotaLedger,

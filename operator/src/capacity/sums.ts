@@ -189,7 +189,8 @@ export class TaskSums {
   /** Adds or removes a task, and returns the tallies in which it counts. */
   count(task: TaskView, used: Sums['used'], sign: 1 | -1): readonly Tally[] {
     const { role, framework } = task;
-    const [part, paths] = [taskSums(task, used), pathAndAncestors(role)];
+    const part = taskSums(task, used);
+    const paths = pathAndAncestors(role);
     const job = shownJobOf(task) ?? sumsKeyOf(framework);
     const tallies = [
       this.agents.add(task.agent, part, sign),

@@ -11,6 +11,8 @@ export const CORDONED: Taint = { key: 'node.kubernetes.io/unschedulable', effect
  */
 export function taintsOf({ spec = {}, status }: Node): readonly Taint[] {
   const { unschedulable } = spec;
+  // A taint whose key is an extended resource of the node, such as `nvidia.com/gpu`, keeps the node
+  // for the Pods that use that device.
   const isOfDevice = ({ key, effect }: Taint): boolean =>
     effect === 'NoSchedule' && isExtendedResource(key) && status?.allocatable?.[key] !== undefined;
   const taints = (spec.taints ?? []).map(

@@ -11,9 +11,10 @@ export interface PodChange {
   readonly after: Pod | undefined;
 }
 
-/** True if a live task came or went, or counts in other sums or with other amounts. */
+/** True if a live task came or went, or is charged to another agent, role, tier or job, or with other amounts. */
 export function changesCharge({ before, after }: PodChange): boolean {
-  const [former, task] = [before && liveTaskOf(before), after && liveTaskOf(after)];
+  const former = before && liveTaskOf(before);
+  const task = after && liveTaskOf(after);
   if (former === undefined || task === undefined) return former !== task;
   return (
     CHARGED_BY.some((field) => former[field] !== task[field]) ||
@@ -37,7 +38,10 @@ const TRANSITIONS = { charge: changesCharge, room: changesRoom } as const;
 
 type Handler = (change: PodChange) => void;
 
-/** Returns the subscriptions of the Pod cache, restricted to one transition. */
+/**
+ * Returns the subscriptions of the Pod cache, restricted to one kind of change. `subscribe` first
+ * reports the Pods that are cached already, and `subscribeToChanges` does not.
+ */
 export function taskChanges(pods: CacheReader<Pod>, transition: keyof typeof TRANSITIONS) {
   const restricted = (handler: Handler) => (event: CacheEvent<Pod>) => {
     const [before, after] = versionsIn(event);

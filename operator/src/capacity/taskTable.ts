@@ -1,3 +1,6 @@
+// Keeps running sums of the requests and the measured usage of all live tasks, by agent, role and
+// job, so that no reader has to add up Pods. `auditTaskTable` checks the sums against a recount.
+
 import { equalJson } from '../../../common/model/hash.ts';
 import { memoize } from '../../../common/model/memo.ts';
 import type { PodUsage } from '../../../common/model/podUsage.ts';
@@ -37,12 +40,14 @@ export class PodRow {
   countIn(sums: TaskSums, sign: 1 | -1): void {
     const task = liveTaskOf(this.pod);
     const tallies = task && sums.count(task, this.used, sign);
-    this.#tallies = (sign === 1 && tallies) || NO_TALLIES;
+    this.#tallies = sign === 1 && tallies ? tallies : NO_TALLIES;
   }
 
   /** Replaces the usage, in the row and in its sums. Undefined means that it is not known. */
   measure(usage: PodUsage | undefined): void {
     const { cpuMillis = 0, memoryBytes = 0 } = usage ?? {};
+    // Usually only the amounts change. If the Pod gains or loses its measurement, it is taken out
+    // of its sums and added again, because they count unmeasured tasks separately.
     const staysMeasured = this.#isMeasured && usage !== undefined;
     if (staysMeasured)
       for (const tally of this.#tallies)
@@ -113,12 +118,14 @@ export const taskTableOf = memoize((pods: Pick<CacheReader<Pod>, 'track'>) => ne
 export function* auditTaskTable(pods: World['pods']): Generator<void, readonly string[]> {
   const table = taskTableOf(pods);
   // The sums and the Pods are taken in one step, because both change between steps.
-  const [kept, sums] = [amountsIn(table.sums), new TaskSums()];
+  const kept = amountsIn(table.sums);
+  const sums = new TaskSums();
   yield* forEachInSteps(pods.list(), (pod) => new PodRow(pod).countIn(sums, 1));
   const counted = amountsIn(sums);
   const differences: string[] = [];
   yield* forEachInSteps([...new Set([...kept.keys(), ...counted.keys()])], (name) => {
-    const [has = {}, should = {}] = [kept.get(name), counted.get(name)];
+    const has = kept.get(name) ?? {};
+    const should = counted.get(name) ?? {};
     if (!equalJson(has, should))
       differences.push(
         `${name}: the task table has ${JSON.stringify(has)}, not ${JSON.stringify(should)}`,

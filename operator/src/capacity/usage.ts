@@ -16,6 +16,9 @@ type OnReport = (node: string, pods: readonly PodUsage[], nodeMillis?: number) =
 
 interface NodeReport {
   readonly atMs: number;
+  /**
+   * True if the node has borrowers that cannot be throttled, and has had no idle CPU for a minute.
+   */
   readonly isFull: boolean;
   /** True if this process has received no earlier report of the node. */
   readonly isFirst: boolean;
@@ -53,7 +56,8 @@ export class UsageBoard {
     const { status } = this.#nodes.get({ name: node }) ?? {};
     const capacity = resourcesFromKube(status?.capacity ?? status?.allocatable);
     const pods = status === undefined ? [] : decideClampedUsage(reported, capacity);
-    const [former, isFirst] = [this.#reports.get(node)?.rows ?? [], !this.#reports.has(node)];
+    const former = this.#reports.get(node)?.rows ?? [];
+    const isFirst = !this.#reports.has(node);
     // Most reports list the same Pods as the last one, and so need no lookup in the large table.
     const rows = pods.map(({ uid }, at) =>
       former[at]?.uid === uid ? former[at] : this.#rowOn(node, uid),
@@ -103,6 +107,7 @@ export class UsageBoard {
     this.#reports.delete(node);
   }
 
+  /** Forgets the usage in reports that are older than `MAX_AGE_MS`. The reports themselves stay, for `ageMs`. */
   #expire(): void {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs <= this.#validUntilMs) return;

@@ -1,3 +1,9 @@
+// Tracks how much each role and job has requested lately, as an exponential moving average. With a
+// half-life of one hour, a role that held 8 CPUs for long, and none in the last hour, averages 4.
+//
+// A Role can set a half-life for its *level*, which is the competition among its sub-roles and its
+// own tasks. Their averages then adjust their weights, so that heavy recent users get less.
+
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import { DEFAULT_POOL } from '../../../common/model/pools.ts';
 import {
@@ -30,6 +36,7 @@ const MAX_ASSUMED_MS = 3_600_000;
 const MAX_IDLE = 10_000;
 
 interface Account {
+  /** The requests of the owner's live tasks. */
   readonly held: Resources;
   /** The exponential moving average of `held`, as of `atMs`. Its amounts are not integers. */
   readonly average: Resources;
@@ -41,10 +48,11 @@ interface SavedAverage extends Pick<Account, 'average' | 'halfLifeMs'> {
   readonly ageMs: number;
 }
 
+/** The key of an account. In the default pool it is just the owner, which is a role's path or a job's uid. */
 const keyIn = (pool: string, owner: string): string =>
   pool === DEFAULT_POOL.name ? owner : `${pool} ${owner}`;
 
-/** The current and the average holdings of some owners of tasks. */
+/** The current and the average requests of some owners of tasks, by `keyIn`. */
 export class Accounts {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #active = new Map<string, Account>();
@@ -59,31 +67,38 @@ export class Accounts {
     this.#clock = clock;
   }
 
-  held(owner: string): Resources {
-    return this.#active.get(owner)?.held ?? NO_RESOURCES;
+  held(key: string): Resources {
+    return this.#active.get(key)?.held ?? NO_RESOURCES;
   }
 
   average(owner: string, pool = DEFAULT_POOL.name): Resources {
     const key = keyIn(pool, owner);
     const account = this.#active.get(key) ?? this.#idle.get(key);
     if (account === undefined) return NO_RESOURCES;
-    const kept = 0.5 ** ((this.#clock.monotonicMs() - account.atMs) / account.halfLifeMs);
+    const oldWeight = 0.5 ** ((this.#clock.monotonicMs() - account.atMs) / account.halfLifeMs);
     const average = { ...account.average, ...account.held };
     for (const name in average)
       average[name] =
-        kept * amountOf(account.average, name) + (1 - kept) * amountOf(account.held, name);
+        oldWeight * amountOf(account.average, name) +
+        (1 - oldWeight) * amountOf(account.held, name);
     return average;
   }
 
-  charge(owner: string, amounts: Resources, by: 1 | -1): void {
-    const held = (by === 1 ? add : subtract)(this.held(owner), amounts);
-    this.#set(owner, held, { average: this.average(owner), halfLifeMs: Infinity, ageMs: 0 });
+  /** Adds or removes the requests of a task. */
+  charge(key: string, amounts: Resources, by: 1 | -1): void {
+    const held = by === 1 ? add(this.held(key), amounts) : subtract(this.held(key), amounts);
+    // No half-life is longer than `Infinity`, so `#set` keeps the average as it is.
+    this.#set(key, held, { average: this.average(key), halfLifeMs: Infinity, ageMs: 0 });
   }
 
+  /**
+   * Continues from a saved average. The present tasks are assumed to have run for the last part of
+   * the time since the save. In the time before that, the average only decays.
+   */
   restore(key: string, { average, halfLifeMs, ageMs: sinceSaveMs }: SavedAverage): void {
-    const ageMs = Math.min(sinceSaveMs, MAX_ASSUMED_MS);
-    const left = times(average, 0.5 ** ((sinceSaveMs - ageMs) / halfLifeMs));
-    this.#set(key, this.held(key), { average: left, halfLifeMs, ageMs });
+    const assumedMs = Math.min(sinceSaveMs, MAX_ASSUMED_MS);
+    const decayed = times(average, 0.5 ** ((sinceSaveMs - assumedMs) / halfLifeMs));
+    this.#set(key, this.held(key), { average: decayed, halfLifeMs, ageMs: assumedMs });
   }
 
   applyHalfLives(): void {
@@ -92,22 +107,24 @@ export class Accounts {
         this.#set(key, held, { average: this.average(key), halfLifeMs, ageMs: 0 });
   }
 
-  #set(owner: string, held: Resources, known: SavedAverage): void {
-    const halfLifeMs = this.#halfLifeOf(owner);
+  #set(key: string, held: Resources, known: SavedAverage): void {
+    const halfLifeMs = this.#halfLifeOf(key);
     // A longer half-life spreads the known use, so that a busy hour does not become a busy week.
     const average =
       halfLifeMs > known.halfLifeMs
         ? times(known.average, known.halfLifeMs / halfLifeMs)
         : known.average;
     const account = { held, average, halfLifeMs, atMs: this.#clock.monotonicMs() - known.ageMs };
-    const [to, from] = isEmpty(held) ? [this.#idle, this.#active] : [this.#active, this.#idle];
-    from.delete(owner);
-    to.set(owner, account);
+    const isIdle = isEmpty(held);
+    const from = isIdle ? this.#active : this.#idle;
+    const to = isIdle ? this.#idle : this.#active;
+    from.delete(key);
+    to.set(key, account);
   }
 }
 
 /**
- * Tracks the resources that the tasks of roles and jobs hold, and have held recently.
+ * Charges each live task to the accounts of its role, of that role's ancestors and of its job.
  * An account has the half-life of the level where it competes: a subtree its parent's, and a role's
  * own tasks that role's. Only the accounts of levels with a half-life survive a restart.
  * A task counts in the present pool of its node, or in the last one if the node is gone.
@@ -122,8 +139,11 @@ export class UsageHistory {
   /** The pool that each live task outside the default pool was charged in, by the uid of its Pod. */
   readonly #pools = new Map<string | undefined, string>();
   #halfLives: HalfLives = new Map();
+  /** The factors by which past use adjusts the weights. Another module computes them from the averages. */
   #shares: PastShares = new Map();
-  #added: { readonly to: readonly RoleSpec[]; readonly roles: readonly RoleSpec[] } | undefined;
+  #lastResult:
+    | { readonly to: readonly RoleSpec[]; readonly roles: readonly RoleSpec[] }
+    | undefined;
 
   constructor(clock: Pick<Clock, 'monotonicMs'>, { pods, nodes }: Pick<World, 'pods' | 'nodes'>) {
     this.#nodes = nodes;
@@ -134,7 +154,8 @@ export class UsageHistory {
       this.#charge(before, -1);
       this.#charge(after, 1);
     });
-    // This also happens at the operator's start, which may read Pods before their nodes or the Pools.
+    // Moves the tasks of a node that changes its pool. That also happens at the operator's start,
+    // which may read Pods before their nodes or the Pools.
     nodes.subscribe((event) => {
       const [before, now] = versionsIn(event);
       if (now === undefined || !isInOtherPool(before, now)) return;
@@ -174,18 +195,22 @@ export class UsageHistory {
 
   /** Puts new factors into effect. */
   setShares(shares: PastShares): void {
-    [this.#shares, this.#added] = [shares, undefined];
+    this.#shares = shares;
+    this.#lastResult = undefined;
   }
 
-  /** Returns the roles with the factors in effect: the same list until either changes. */
+  /**
+   * Returns the roles with the factors in effect, which the spec of the default role carries for
+   * all. The result is the same list until the roles or the factors change.
+   */
   addTo(specs: readonly RoleSpec[]): readonly RoleSpec[] {
     if (this.#shares.size === 0) return specs;
-    if (this.#added?.to !== specs) {
+    if (this.#lastResult?.to !== specs) {
       const past = { byPool: this.#shares };
       const roles = specs.map((spec) => (spec.path === DEFAULT_ROLE ? { ...spec, past } : spec));
-      this.#added = { to: specs, roles };
+      this.#lastResult = { to: specs, roles };
     }
-    return this.#added.roles;
+    return this.#lastResult.roles;
   }
 
   #accountsOf(path: string): readonly [Accounts, string] {

@@ -42,12 +42,15 @@ interface NodeDevice {
 }
 
 /**
- * Adds devices by claim to the cached Nodes and Pods, so that the rest of the operator counts them
- * like any other resource.
+ * With Dynamic Resource Allocation, Pods get devices such as GPUs through ResourceClaims, and
+ * neither a node's allocatable resources nor a Pod's requests show them. This class adds such
+ * devices to the cached Nodes and Pods, so that the rest of the operator counts them like any other
+ * resource.
  * Does not: write to Kubernetes; count devices that several nodes or several claims can use.
  */
 export class DeviceBook {
   readonly counted: CountedDevices;
+  /** The resource, such as `gpus`, as which the devices of each driver count. */
   readonly #byDriver = new Map<string, string>();
   readonly #sources: DeviceSources;
 
@@ -76,7 +79,8 @@ export class DeviceBook {
   /** Returns the node with a current `status.devicesByClaim`; the same object if nothing changed. */
   readonly withCapacity = (node: Node): Node => {
     const advertised = advertisedCapacity(node);
-    // A device plugin beside the driver advertises the same devices.
+    // If a device plugin advertises the resource too, it means the same devices, which must not
+    // count twice.
     const devices = this.#devicesOn(node.metadata.name).filter(
       ({ resource }) => amountOf(advertised, resource) === 0,
     );
@@ -95,7 +99,8 @@ export class DeviceBook {
     const own = this.#devicesOn(agentOfPod(pod) ?? '').filter(({ claim }) =>
       claim?.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid),
     );
-    const [held, charged] = [amountsOf(own), annotatedResources(pod)];
+    const held = amountsOf(own);
+    const charged = annotatedResources(pod);
     if (fits(held, charged)) return pod;
     const text = JSON.stringify(formatResources(max(held, charged)));
     const annotations = { ...metadata.annotations, [ANNOTATION.resources]: text };
@@ -103,8 +108,10 @@ export class DeviceBook {
   };
 
   /**
-   * The claim of a Pod that has ended is about to be released, so its devices count as free. If a Pod
-   * names no claim, kube-scheduler made one for its request, and the ledger counts that request.
+   * True if the device is in use, and no Pod's charge or request accounts for it.
+   * - The claim of a Pod that has ended is about to be released, so its devices count as free.
+   * - If a Pod names no claim, kube-scheduler has made one for its request, which the ledger
+   *   counts.
    */
   #isForeign({ claim, resource }: NodeDevice): boolean {
     if (claim === undefined) return false;
@@ -141,8 +148,9 @@ export class DeviceBook {
       const found = classes.get({ name });
       if (found === undefined) continue;
       const driver = driverOf(found.spec.selectors);
-      if (driver !== undefined && (this.#byDriver.get(driver) ?? resource) === resource)
-        this.#byDriver.set(driver, resource);
+      const known = driver === undefined ? undefined : this.#byDriver.get(driver);
+      const hasOtherResource = known !== undefined && known !== resource;
+      if (driver !== undefined && !hasOtherResource) this.#byDriver.set(driver, resource);
       else
         log.warn(
           'an entry of --device-resources is ignored; its DeviceClass must select one driver with device.driver == "NAME", and a driver can have only one resource',

@@ -1,3 +1,7 @@
+// Reads the objects of Dynamic Resource Allocation: which devices exist, which of them a
+// ResourceClaim has taken, and which driver a DeviceClass selects. A "pool" here is a driver's pool
+// of devices.
+
 import type { Taint } from '../../../../common/model/taints.ts';
 import type {
   DeviceChoice,
@@ -23,12 +27,18 @@ export interface Device {
 const isBlocking = (taint: DeviceTaint): taint is Taint =>
   taint.effect === 'NoSchedule' || taint.effect === 'NoExecute';
 
-const ruledTaints = (rules: readonly DeviceTaintRule[], ...id: readonly string[]) =>
-  rules.flatMap(({ spec: { deviceSelector: by, taint } }) =>
-    by && [by.driver, by.pool, by.device].every((part, at) => (part ?? id[at]) === id[at])
-      ? taint
-      : [],
-  );
+const SELECTOR_FIELDS = ['driver', 'pool', 'device'] as const;
+type DeviceName = Record<(typeof SELECTOR_FIELDS)[number], string>;
+
+/** Returns the taints of the rules that select a device. An unset field of a selector matches all. */
+const taintsByRules = (rules: readonly DeviceTaintRule[], name: DeviceName) =>
+  rules.flatMap(({ spec: { deviceSelector: selector, taint } }) => {
+    if (!selector) return [];
+    const isSelected = SELECTOR_FIELDS.every(
+      (field) => selector[field] === undefined || selector[field] === name[field],
+    );
+    return isSelected ? taint : [];
+  });
 
 /** Returns the devices of the newest generation of each pool. */
 export function devicesOf(
@@ -52,7 +62,7 @@ export function devicesOf(
         isShared: device.allowMultipleAllocations === true,
         taints: [
           ...(device.taints ?? []),
-          ...ruledTaints(rules, driver, pool.name, device.name),
+          ...taintsByRules(rules, { driver, pool: pool.name, device: device.name }),
         ].filter(isBlocking),
       }));
     });

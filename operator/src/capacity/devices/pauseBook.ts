@@ -1,3 +1,8 @@
+// A node with a broken device rejects every Pod that requests the device. So it always has room,
+// and would fail a whole queue of tasks. After three rejections in a row, Mezzo *pauses* that
+// resource of the node for 5 minutes. The next Pod is then a *trial*: if the kubelet accepts it,
+// the fault is forgotten, and if not, a longer pause begins.
+
 import { type BackOff, backOffMs } from '../../../../common/model/backOff.ts';
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { DeviceFaults, DevicePause } from '../../../../common/model/devicePause.ts';
@@ -43,19 +48,19 @@ interface Sources {
 }
 
 /**
- * Pauses the devices of a node that rejects Pods. Such a node always has room, so it would fail a
- * whole queue. The result is `status.deviceFaults` of the cached Node.
+ * Follows the kubelets' answers, and derives `status.deviceFaults` of the cached Nodes.
  *
  * Guarantees: a tenant's Pods pause no healthy device. A rejection counts only if Mezzo placed the
- * Pod, its message names no race, and its request is known to be valid. Any other request that is
- * rejected repeatedly keeps only tasks with the same amount of devices away.
+ * Pod, its message names no race, and its request is known to be valid: it is for one GPU, or a
+ * kubelet has accepted an equal one. If another request is rejected repeatedly, the node is closed
+ * only to tasks with the same amount of devices.
  */
 export class PauseBook {
   readonly #sources: Sources;
   /** By node and resource. It has only resources that the node has advertised. */
   readonly #streaks = new Map<string, Map<string, Streak>>();
   /** The requests that a kubelet has accepted. */
-  readonly #valid = new BoundedMap<string, true>(MAX_VALID_REQUESTS);
+  readonly #validRequests = new BoundedMap<string, true>(MAX_VALID_REQUESTS);
   readonly #timers = new Map<string, CancelTimer>();
   #isStarted = false;
 
@@ -66,8 +71,10 @@ export class PauseBook {
     });
     sources.pods.subscribe((event) => {
       const [before, pod] = versionsIn(event);
+      if (!this.#isStarted || !pod) return;
       // After a reboot a kubelet rejects Pods that ran, so only its first answer counts.
-      if (this.#isStarted && pod && !(before && kubeletAnswerOf(before))) this.#see(pod);
+      const wasAnswered = before && kubeletAnswerOf(before);
+      if (!wasAnswered) this.#noteAnswer(pod);
     });
   }
 
@@ -82,12 +89,13 @@ export class PauseBook {
       const accepted = pods
         .byIndex('node', name)
         .filter((pod) => kubeletAnswerOf(pod) === 'accepted' && hasDevices(pod));
-      for (const pod of accepted) this.#valid.set(requestOf(pod, node), true);
+      for (const pod of accepted) this.#validRequests.set(requestOf(pod, node), true);
       for (const pause of stored.get(name)?.devicePauses ?? []) {
-        const isTrial = (pod: Pod): boolean =>
+        const isAfterPause = (pod: Pod): boolean =>
           pause.resource in podRequests(pod) &&
           taskViewOf(pod).createdAtMs >= parseTime(pause.until);
-        if (!accepted.some(isTrial)) this.#streakOf(name, pause.resource).pause = pause;
+        // A Pod that was accepted after the pause has passed the trial.
+        if (!accepted.some(isAfterPause)) this.#streakOf(name, pause.resource).pause = pause;
       }
       this.#review(name);
     }
@@ -105,19 +113,21 @@ export class PauseBook {
     return withStatus(node, 'deviceFaults', deviceFaults);
   };
 
-  #see(pod: Pod): void {
+  #noteAnswer(pod: Pod): void {
     const answer = kubeletAnswerOf(pod);
     if (answer === undefined || !hasDevices(pod)) return;
     const name = pod.spec.nodeName ?? '';
     const node = this.#sources.nodes.get({ name });
     if (node === undefined) return;
-    const [devices, request] = [devicesIn(podRequests(pod)), requestOf(pod, node)];
+    const devices = devicesIn(podRequests(pod));
+    const request = requestOf(pod, node);
     const resources = Object.keys(devices).filter((each) => each in advertisedCapacity(node));
     // A kubelet also reports containers for a Pod that was deleted before it could decide.
     if (answer === 'accepted' && pod.metadata.deletionTimestamp === undefined) {
       for (const resource of resources) this.#streaks.get(name)?.delete(resource);
-      const isNew = !this.#valid.has(request);
-      this.#valid.set(request, true);
+      const isNew = !this.#validRequests.has(request);
+      this.#validRequests.set(request, true);
+      // Earlier rejections of this request count from now on, on all nodes.
       if (isNew) for (const other of this.#streaks.keys()) this.#review(other);
     } else if (hasDeviceError(pod) && isPlacedByMezzo(pod)) {
       const { framework } = taskViewOf(pod);
@@ -138,7 +148,10 @@ export class PauseBook {
     return entryOf(streaks, resource, () => ({ rejections: [] }));
   }
 
-  /** Begins the pauses that are due, publishes the node's faults, and waits for their next end. */
+  /**
+   * Begins the pauses that are due, and publishes the node's faults. Runs again when the next pause
+   * or rejection expires.
+   */
   #review(name: string): void {
     const { nodes, clock } = this.#sources;
     const nowMs = clock.nowMs();
@@ -162,9 +175,10 @@ export class PauseBook {
     // Pods that were on their way when the pause began are no trial.
     if (nowMs < endOf(pause)) streak.rejections = [];
     const counted = streak.rejections.filter(
-      ({ request, size }) => size === ONE_GPU || this.#valid.has(request),
+      ({ request, size }) => size === ONE_GPU || this.#validRequests.has(request),
     );
-    if (counted.length < (pause ? 1 : REJECTIONS_IN_A_ROW)) return;
+    const isOnTrial = pause !== undefined;
+    if (counted.length < (isOnTrial ? 1 : REJECTIONS_IN_A_ROW)) return;
     const { count = 0 } = pause ?? {};
     const until = isoTime(nowMs + backOffMs(PAUSE, count + 1));
     streak.pause = { resource, count: count + 1, until };
@@ -176,6 +190,8 @@ const endOf = (pause: DevicePause | undefined): number => (pause ? parseTime(pau
 
 function faultsOf(streaks: readonly Streak[], nowMs: number): DeviceFaults | undefined {
   const pauses = streaks.flatMap(({ pause }) => pause ?? []);
+  // Returns the sizes, or the frameworks, that were rejected often enough, and at least once
+  // lately.
   const repeated = (field: 'size' | 'framework') =>
     streaks
       .flatMap(({ rejections }) => [...Map.groupBy(rejections, (rejection) => rejection[field])])
@@ -198,7 +214,10 @@ const hasDevices = (pod: Pod): boolean => !isEmpty(devicesIn(podRequests(pod)));
 const isPlacedByMezzo = (pod: Pod): boolean =>
   pod.guest ? pod.guest.admittedAtMs !== undefined : isCreatedByMezzo(pod);
 
-/** Returns a key of the devices of each container, and of the kind of node that is asked for them. */
+/**
+ * Returns a key that is equal for Pods that ask for the same devices in each container, on the same
+ * kind of node. If one kubelet accepts such a Pod, the request is valid for all those nodes.
+ */
 function requestOf({ spec }: Pod, node: Node): string {
   const sizes = [...(spec.initContainers ?? []), ...spec.containers].map(({ resources }) =>
     sizeKey(devicesIn(resourcesFromKube({ ...resources?.limits, ...resources?.requests }))),
