@@ -25,13 +25,17 @@ import { wouldPreemptOtherRole } from './wouldPreempt.ts';
 
 interface Options extends GuestTools, RoleTaskSources {
   readonly daemons: DaemonQuota;
+  /** Returns the Pods that are being launched. */
   readonly coming: () => readonly Pod[];
   readonly consumption: () => Consumption;
 }
 
 /** Limits span namespaces, so one reconcile decides about all Pods. */
 const KEY = 'all';
-/** No event says that quota has become free. A Pod with a promise asks more often than one without. */
+/**
+ * No event says that quota has become free, so the controller polls: faster while quota is
+ * *promised*, that is, reserved for a gated Pod.
+ */
 const CHECK_MS = { promised: 1_000, waiting: 5_000 };
 const REST_MS = 100;
 const WRITES_AT_ONCE = 16;
@@ -42,7 +46,9 @@ const MAX_VICTIMS = 10_000;
 const uidOf = ({ pod }: TaskView): string => pod.metadata.uid ?? '';
 
 /**
- * Admits the Pods of DaemonSets as far as their limits allow, whatever the state of their nodes.
+ * Removes the gates of the Pods of DaemonSets as far as their roles' limits allow, whatever the
+ * state of their nodes. It applies the steps of `decideDaemons`: it reserves quota, admits Pods,
+ * and evicts tasks of the same role to free quota.
  * Does not: make room on a node. `DaemonBook` keeps the next free room.
  */
 export class DaemonController implements Controller {
@@ -59,7 +65,9 @@ export class DaemonController implements Controller {
     this.#evictions = new ExpiringCache(options.clock, MAX_VICTIMS);
     this.watches = [
       watch(pods, ({ object }) => (hasAdmissionGate(object) && daemonNodeOf(object) ? [KEY] : [])),
-      watch(quotas, (event) => (isSpecChange(event) && options.daemons.waiting()[0] ? [KEY] : [])),
+      watch(quotas, (event) =>
+        isSpecChange(event) && options.daemons.waiting().length > 0 ? [KEY] : [],
+      ),
     ];
   }
 
@@ -81,22 +89,22 @@ export class DaemonController implements Controller {
   #decide(waiting: readonly TaskView[]): readonly DaemonStep[] {
     const { daemons, consumption } = this.#options;
     const { use, ledger } = consumption();
-    const replaced = new Map(daemons.vacancies().map((task) => [slotOf(task), task]));
-    const [heirs, others] = [true, false].map((isHeir) =>
-      waiting.filter((task) => replaced.has(slotOf(task)) === isHeir),
-    ) as [TaskView[], TaskView[]];
-    for (const task of heirs) replaced.delete(slotOf(task));
-    const stateOf = (task: TaskView) => this.#evictions.get(uidOf(task));
-    const tasksOf = gatherRoleTasks(this.#options, (task) => stateOf(task) === 'stopped');
+    // A Pod that has just ended keeps its quota until its replacement exists.
+    const ended = new Map(daemons.recentlyEnded().map((task) => [slotOf(task), task]));
+    const replacements = waiting.filter((task) => ended.has(slotOf(task)));
+    const others = waiting.filter((task) => !ended.has(slotOf(task)));
+    for (const task of replacements) ended.delete(slotOf(task));
+    const evictionOf = (task: TaskView) => this.#evictions.get(uidOf(task));
+    const tasksOf = gatherRoleTasks(this.#options, (task) => evictionOf(task) === 'stopped');
     return decideDaemons({
-      heirs,
+      replacements,
       others,
-      promised: [...daemons.admitted(), ...replaced.values()],
+      promised: [...daemons.admitted(), ...ended.values()],
       consumption: { use, ledger: withoutDaemons(ledger) },
       wouldPreempt: (task, admitted) => this.#wouldPreempt(task, admitted),
       tasksOf(role) {
         const tasks = tasksOf(role);
-        return { ...tasks, evictable: tasks.evictable.filter((task) => !stateOf(task)) };
+        return { ...tasks, evictable: tasks.evictable.filter((task) => !evictionOf(task)) };
       },
     });
   }

@@ -24,7 +24,7 @@ export interface DaemonQuotaOptions extends Pick<GuestTools, 'world' | 'clock'> 
 /** Equal for a DaemonSet's Pod and its replacement. */
 export const slotOf = ({ pod, agent }: TaskView): string => `${daemonSetOf(pod)} ${agent}`;
 
-/** Returns the ledger without the promises of `DaemonQuota`. Only these have such numbers. */
+/** Returns the ledger without the promises of `DaemonQuota`, whose instance numbers are below `NO_INSTANCE`. */
 export const withoutDaemons = (ledger: QuotaLedger): QuotaLedger =>
   ledger.filter(({ instance = 0 }) => instance >= NO_INSTANCE);
 
@@ -34,19 +34,25 @@ const onItsNode = (pod: Pod): TaskView => ({
   agent: agentId(daemonNodeOf(pod) ?? ''),
 });
 
-/** The quota that is promised to unbound Pods of DaemonSets, and to the replacements of Pods that have just ended. */
+/**
+ * Lists the quota that is reserved (*promised*) for DaemonSets, so that no other task takes it. A
+ * Pod counts in its role's use only once it is bound. Until then, there are promises to:
+ * - gated Pods for which `DaemonController` has set `hasQuota`;
+ * - admitted Pods that kube-scheduler has yet to bind;
+ * - the replacements of Pods that have just ended, for `REPLACEMENT_MS`.
+ */
 export class DaemonQuota {
   /** The uids of the gated Pods that have their quota, and wait for room on their nodes. */
   awaitingRoom: ReadonlySet<string | undefined> = new Set();
   readonly #options: DaemonQuotaOptions;
-  /** By slot. */
-  readonly #vacancies = new Map<string, TaskView>();
+  /** The tasks that have just ended, by `slotOf`. */
+  readonly #ended = new Map<string, TaskView>();
 
   constructor(options: DaemonQuotaOptions) {
     this.#options = options;
     options.world.pods.track((before, after) => {
       const task = before && daemonSetOf(before) && hasNode(before) && liveTaskOf(before);
-      if (task && !(after && liveTaskOf(after))) this.#vacate(task);
+      if (task && !(after && liveTaskOf(after))) this.#keepForReplacement(task);
     });
   }
 
@@ -54,29 +60,30 @@ export class DaemonQuota {
     return this.#unbound('gated').map(onItsNode);
   }
 
-  /** Until it is bound, an admitted Pod counts in its limits only by its promise. */
+  /** Returns the Pods that have no gate, and no node yet. */
   admitted(): readonly TaskView[] {
     return this.#unbound('admitted').map(onItsNode);
   }
 
-  vacancies(): readonly TaskView[] {
-    return [...this.#vacancies.values()];
+  recentlyEnded(): readonly TaskView[] {
+    return [...this.#ended.values()];
   }
 
-  /** Gives or takes the promise of a gated Pod. Either ends that of the Pod that it replaces. */
+  /** Reserves or releases the quota of a gated Pod. Both release the quota of the Pod that it replaces. */
   promise(task: TaskView, hasQuota: boolean): void {
     const { revisePod, onRelease } = this.#options;
-    const wasVacant = this.#vacancies.delete(slotOf(task));
+    const replacesEnded = this.#ended.delete(slotOf(task));
     const hadQuota = task.pod.hasQuota === true;
     if (hasQuota !== hadQuota) revisePod(keyOf(task.pod), (held) => ({ ...held, hasQuota }));
-    if (wasVacant || (hadQuota && !hasQuota)) onRelease();
+    if (replacesEnded || (hadQuota && !hasQuota)) onRelease();
   }
 
   promises(): readonly PromisedStart[] {
     const promised = this.#unbound('gated').filter(({ hasQuota }) => hasQuota);
-    return [...promised.map(onItsNode), ...this.admitted(), ...this.#vacancies.values()].map(
+    return [...promised.map(onItsNode), ...this.admitted(), ...this.#ended.values()].map(
       ({ pod, agent, role, tier, resources, revocable }, index) => ({
         jobKey: podSetKeyOf(pod.metadata.namespace ?? '', pod.guest?.set ?? ''),
+        // Each promise has a number that no other task has, and a priority that none can preempt.
         instance: NO_INSTANCE - 1 - index,
         priority: Number.MAX_SAFE_INTEGER,
         replaces: [],
@@ -94,15 +101,15 @@ export class DaemonQuota {
   }
 
   /** An evicted Pod may have been above the limit, so it leaves nothing to its replacement. */
-  #vacate(task: TaskView): void {
+  #keepForReplacement(task: TaskView): void {
     const { world, clock, onRelease } = this.#options;
     const { pod } = task;
     const { admits } = namespaceSettingsOf(world, pod);
     if (!admits || !isHeldToLimits(pod, admits) || isEvicted(pod)) return;
-    this.#vacancies.set(slotOf(task), task);
+    this.#ended.set(slotOf(task), task);
     clock.setTimer(REPLACEMENT_MS, () => {
-      if (this.#vacancies.get(slotOf(task)) !== task) return;
-      this.#vacancies.delete(slotOf(task));
+      if (this.#ended.get(slotOf(task)) !== task) return;
+      this.#ended.delete(slotOf(task));
       onRelease();
     });
   }

@@ -18,7 +18,7 @@ const NO_CPU = running('z', { cpus: 0 });
 
 interface Row extends Partial<RoleTasks> {
   readonly when: string;
-  readonly heirs?: readonly TaskView[];
+  readonly replacements?: readonly TaskView[];
   readonly others: readonly TaskView[];
   readonly promised?: readonly TaskView[];
   /** Each step, with its Pod and its victims. */
@@ -30,7 +30,7 @@ test.each<Row>([
   { when: 'both fit', others: [E, D], steps: 'admit d, admit e' },
   { when: 'the older Pod takes the last quota', others: [daemon('d', { createdMs: 1000 }), E], needed: [A], steps: 'admit e, wait d' },
   { when: 'a Pod has been promised quota', others: [D, daemon('e', { createdMs: 1000 }, true)], needed: [A], steps: 'admit e, wait d' },
-  { when: 'a Pod replaces one that has ended', heirs: [E], others: [D], needed: [A], steps: 'admit e, wait d' },
+  { when: 'a Pod replaces one that has ended', replacements: [E], others: [D], needed: [A], steps: 'admit e, wait d' },
   { when: 'admitted Pods are not bound yet', others: [D], promised: [A, B], steps: 'wait d' },
   { when: 'a Pod that cannot fit keeps no quota', others: [daemon('d', { cpus: 3 }), daemon('e', { cpus: 2 })], steps: 'wait d, admit e' },
   { when: 'a Pod is leaving', others: [D], leaving: [A], spare: [B], evictable: [B], steps: 'promise d' },
@@ -39,9 +39,9 @@ test.each<Row>([
   { when: 'a leaving Pod and a victim are enough', others: [daemon('d', { cpus: 2 })], leaving: [A], spare: [B], evictable: [B], steps: 'promise d b' },
   { when: 'a needed Job will end', others: [D], needed: [A, running('j', { owner: 'Job/j' })], steps: 'promise d' },
   { when: 'a system Pod fills the limit', others: [D], needed: [A, running('j', { owner: 'Job/j', spec: { priorityClassName: 'system-node-critical' } })], steps: 'wait d' },
-])('under a limit of 2 CPUs, if $when: $steps', ({ heirs = [], others, promised = [], steps, ...lists }) => {
+])('under a limit of 2 CPUs, if $when: $steps', ({ replacements = [], others, promised = [], steps, ...lists }) => {
   const role = { leaving: [], spare: [], evictable: [], needed: [], ...lists };
   const consumption = limitedTo(2, [...role.leaving, ...role.spare, ...role.needed]);
-  const decided = decideDaemons({ heirs, others, promised, consumption, tasksOf: () => role, wouldPreempt: () => false });
+  const decided = decideDaemons({ replacements, others, promised, consumption, tasksOf: () => role, wouldPreempt: () => false });
   expect(decided.map(({ kind, task, victims = [] }) => `${kind} ${namesOf([task, ...victims])}`).join(', ')).toBe(steps);
 });

@@ -10,11 +10,15 @@ import { isService } from '../rules/needs.ts';
 
 interface Facts {
   /** The gated Pods that replace a Pod which has just ended, each on its node. They go first. */
-  readonly heirs: readonly TaskView[];
+  readonly replacements: readonly TaskView[];
+  /** The other gated Pods. */
   readonly others: readonly TaskView[];
-  /** The admitted Pods that are not bound, and the ended Pods whose replacements do not exist yet. */
+  /**
+   * The Pods for which quota is reserved already: admitted ones that are not bound, and ended ones
+   * whose replacements do not exist yet.
+   */
   readonly promised: readonly TaskView[];
-  /** Without any promise to DaemonSets. */
+  /** The use of the limits, without any quota that is reserved for DaemonSets. */
   readonly consumption: Consumption;
   readonly tasksOf: (role: string) => RoleTasks;
   /** Whether kube-scheduler could preempt another role's Pod for a task, beside the admitted ones. */
@@ -39,65 +43,79 @@ const promisedAndOldestFirst = (left: TaskView, right: TaskView): number =>
   left.createdAtMs - right.createdAtMs ||
   (left.key < right.key ? -1 : 1);
 
-/** The replacement of such a Pod must get its quota, or a DaemonSet would take a service down. */
+/** True for a task that is always replaced. A DaemonSet that took its quota would take a service down. */
 const staysForGood = (task: TaskView): boolean =>
   isSystemPod(task.pod) || isService(task.pod) || serviceOf(task) !== undefined;
 
-/** Decides about the gated Pods of DaemonSets. They go first in their roles. */
+/**
+ * Decides one step for each gated Pod of a DaemonSet. Such a Pod goes first in its role: if the
+ * role is at a limit, the Pod gets the next free quota, and spare tasks of the role are evicted for
+ * it.
+ */
 export function decideDaemons(facts: Facts): readonly DaemonStep[] {
   const now = new Supposed(facts.consumption);
   for (const task of facts.promised) now.add(task);
   const outlooks = new Map<string, Outlook>();
   const admitted: TaskView[] = [];
-  return [...facts.heirs, ...facts.others.toSorted(promisedAndOldestFirst)].map((task) => {
-    const step: DaemonStep = fitsLimits(now, task)
-      ? { kind: facts.wouldPreempt(task, admitted) ? 'awaitRoom' : 'admit', task }
-      : entryOf(outlooks, task.role, () => new Outlook(now, facts.tasksOf(task.role))).stepFor(
-          task,
-        );
+  return [...facts.replacements, ...facts.others.toSorted(promisedAndOldestFirst)].map((task) => {
+    let step: DaemonStep;
+    if (fitsLimits(now, task))
+      step = { kind: facts.wouldPreempt(task, admitted) ? 'awaitRoom' : 'admit', task };
+    else {
+      const outlook = entryOf(
+        outlooks,
+        task.role,
+        () => new Outlook(now, facts.tasksOf(task.role)),
+      );
+      step = outlook.decideStep(task);
+    }
     if (step.kind !== 'wait') now.add(task);
     if (step.kind === 'admit') admitted.push(task);
     return step;
   });
 }
 
-/** What one role will consume. */
+/** Three forecasts of what one role will consume, for the Pods that do not fit its limits now. */
 class Outlook {
   /** Once the leaving tasks and the victims have ended. */
-  readonly #soon: Supposed;
+  readonly #afterVictims: Supposed;
   /** If all evictable tasks were victims. */
-  readonly #evicted: Supposed;
-  /** If nothing was replaced that the role can do without. */
-  readonly #least: Supposed;
+  readonly #afterAllEvictable: Supposed;
+  /** Once every task has ended that need not be replaced: all but the essential ones that stay for good. */
+  readonly #atBest: Supposed;
   readonly #candidates: Set<TaskView>;
 
   constructor(now: Consumption, { leaving, spare, evictable, needed }: RoleTasks) {
     const ending = needed.filter((task) => !staysForGood(task));
-    this.#soon = new Supposed(now, leaving);
-    this.#evicted = new Supposed(now, [...leaving, ...evictable]);
-    this.#least = new Supposed(now, [...leaving, ...spare, ...ending]);
+    this.#afterVictims = new Supposed(now, leaving);
+    this.#afterAllEvictable = new Supposed(now, [...leaving, ...evictable]);
+    this.#atBest = new Supposed(now, [...leaving, ...spare, ...ending]);
     this.#candidates = new Set(evictable);
   }
 
-  stepFor(task: TaskView): DaemonStep {
-    if (!fitsLimits(this.#least, task)) return { kind: 'wait', task };
+  decideStep(task: TaskView): DaemonStep {
+    if (!fitsLimits(this.#atBest, task)) return { kind: 'wait', task };
     const victims: TaskView[] = [];
     // Nothing is evicted unless that is enough.
-    if (fitsLimits(this.#evicted, task))
-      for (let victim = this.#nextFor(task); victim; victim = this.#nextFor(task)) {
+    if (fitsLimits(this.#afterAllEvictable, task))
+      for (let victim = this.#nextVictim(task); victim; victim = this.#nextVictim(task)) {
         victims.push(victim);
         this.#candidates.delete(victim);
-        this.#soon.remove(victim);
+        this.#afterVictims.remove(victim);
       }
     return { kind: 'promise', task, victims };
   }
 
-  #nextFor(task: TaskView): TaskView | undefined {
-    const overrun = overrunOf(this.#soon, task);
+  /**
+   * Returns a task that counts in a limit which `task` still exceeds; undefined once `task` fits.
+   */
+  #nextVictim(task: TaskView): TaskView | undefined {
+    const overrun = overrunOf(this.#afterVictims, task);
     if (overrun === undefined) return undefined;
     const { limit, resource } = overrun;
     for (const other of this.#candidates)
-      if (amountOf(chargeOf(this.#soon.use.chargeOf(other), limit), resource) > 0) return other;
+      if (amountOf(chargeOf(this.#afterVictims.use.chargeOf(other), limit), resource) > 0)
+        return other;
     return undefined;
   }
 }

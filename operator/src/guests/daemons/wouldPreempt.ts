@@ -18,20 +18,25 @@ interface Facts extends Pick<Site, 'node' | 'capacity'> {
 }
 
 /**
- * Whether kube-scheduler could preempt a Pod of another role for a DaemonSet's Pod. It spares the
- * highest priorities first, so the Pod is harmless if it fits in place of the Pods that rank below
- * all those of other roles.
+ * Whether kube-scheduler could preempt a Pod of another role if a DaemonSet's Pod were admitted.
+ * Mezzo then keeps the gate, because a PriorityClass must not take the room of another team.
+ * kube-scheduler evicts the lowest priorities first. Suppose that the lowest Pod of another role
+ * has priority 100. Then the DaemonSet's Pod is harmless if it fits once all Pods below 100 are
+ * gone.
  */
 export function wouldPreemptOtherRole({ pod, role }: TaskView, facts: Facts): boolean {
   const { node, capacity, pods, admitted, cluster } = facts;
   const present = [...pods.filter((other) => !hasAdmissionGate(other)), ...admitted];
-  const isOfOtherRole = (other: Pod) => (chargedTaskOf(other)?.role ?? role) !== role;
-  const exposed = present.filter(
+  const isOfOtherRole = (other: Pod) => {
+    const task = chargedTaskOf(other);
+    return task !== undefined && task.role !== role;
+  };
+  const endangered = present.filter(
     (other) => outranks(pod, other) && isOfOtherRole(other) && !givesWay(other),
   );
-  if (exposed.length === 0) return false;
-  const floor = Math.min(...exposed.map(({ spec }) => spec.priority ?? 0));
-  const staying = present.filter(({ spec }) => (spec.priority ?? 0) >= floor);
+  if (endangered.length === 0) return false;
+  const lowestEndangered = Math.min(...endangered.map(({ spec }) => spec.priority ?? 0));
+  const staying = present.filter(({ spec }) => (spec.priority ?? 0) >= lowestEndangered);
   const gone = pods.filter((other) => !staying.includes(other));
   const hasRoom =
     staying.length < (node.podLimit ?? Infinity) &&

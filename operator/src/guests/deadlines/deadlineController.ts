@@ -14,11 +14,14 @@ import { isLive } from '../rules/members.ts';
 import { decideDeadline, hasCredit, nearMsOf } from './decideDeadline.ts';
 import { FIELD_MANAGER } from './decideManagers.ts';
 
-/** Jobs are not watched. One is read again after as much time as it has been quiet, within these bounds. */
+/**
+ * Jobs are not watched. One that has lost no Pod for a minute is read again after a minute, and so
+ * on, within these bounds.
+ */
 const CHECK_MS = { min: 1_000, max: 240_000 };
 const MAX_JOBS = 50_000;
 const PAGE_SIZE = 200;
-/** One patch changes the value, and one returns the field to its managers. */
+/** One patch changes the deadline, and one gives the field back to its former field managers. */
 const PATCHES = 2;
 
 const isAdmitted = ({ metadata }: KubeObject): boolean =>
@@ -30,8 +33,11 @@ function jobKeysOf(pod: Pod): readonly string[] {
 }
 
 /**
- * Follows each Job that has a credit until it ends, and applies `decideDeadline` to it. A key is such
- * a Job, or a namespace in which to find those of earlier leaders.
+ * A Job's `activeDeadlineSeconds` runs while its Pods wait for Mezzo. Mezzo records that wait on
+ * the Job as a *credit*, and adds it to the deadline when that is near. This controller polls each
+ * Job that has a credit until the Job ends, and writes the patches of `decideDeadline`.
+ * A key is `namespace/name` of such a Job, or a namespace in which to find those of earlier
+ * leaders.
  */
 export class DeadlineController implements Controller {
   readonly name = 'jobDeadline';
@@ -92,7 +98,10 @@ export class DeadlineController implements Controller {
     this.#found.send(key);
   }
 
-  /** Without the permission to list Jobs, it finds those that still have a Pod. */
+  /**
+   * Follows the Jobs of a namespace that have a credit. Without the permission to list Jobs, it
+   * follows all that still have a Pod.
+   */
   async #search(namespace: string): Promise<WorkResult> {
     const { kube, world } = this.#options;
     try {
@@ -106,6 +115,7 @@ export class DeadlineController implements Controller {
     return { kind: 'awaitChange' };
   }
 
+  /** Patches the Job until it needs nothing more, and returns its last version. */
   async #write(found: OwnerObject, waitsSinceMs?: number): Promise<OwnerObject> {
     const { kube, clock, recorder } = this.#options;
     let job = found;

@@ -2,6 +2,10 @@
  * The `activeDeadlineSeconds` of a Job runs from its start, also while its Pods wait for Mezzo. Mezzo
  * records that wait in annotations, as a *credit*. Other programs apply the Job's spec, so Mezzo adds
  * the credit only when the deadline is near, and takes it out again when the Job ends.
+ *
+ * Example: a Job with a deadline of 3,600 s has a credit of 900 s. Five minutes before its deadline,
+ * Mezzo writes 4,500, and keeps the author's 3,600 in `OWN_DEADLINE`. When the Job ends, Mezzo writes
+ * 3,600 again. While Pods wait, the credit is granted a little in advance, so that it rarely changes.
  * Source: Kubernetes `pkg/controller/job/job_controller.go`, `pastActiveDeadline`.
  */
 import { z } from 'zod';
@@ -16,7 +20,7 @@ import { isJobStopped, type OwnerObject } from '../../tasks/ownerKinds.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { decideManagers, MEZZO, managersOf } from './decideManagers.ts';
 
-/** A credit covers a quarter of the wait so far in advance, within these bounds. */
+/** A credit reaches into the future by a quarter of the wait so far, within these bounds. */
 export const AHEAD_MS = { min: 120_000, max: 600_000 };
 /** The next credit is due this long before the last one is used up, which outlasts a change of leader. */
 const MARGIN_MS = 90_000;
@@ -34,7 +38,7 @@ const Credit = z.object({
 const creditOf = ({ metadata }: OwnerObject): z.infer<typeof Credit> =>
   parseJson(Credit, metadata.annotations?.[DEADLINE_CREDIT]) ?? { seconds: 0 };
 
-/** Earlier releases wrote only this annotation, and recorded neither the former value nor its managers. */
+/** Returns the time up to which the wait is in the credit. Earlier releases wrote only this annotation. */
 const coveredMsOf = ({ metadata }: OwnerObject) =>
   timeOf(metadata.annotations?.[DEADLINE_EXTENDED_UNTIL]);
 
@@ -66,11 +70,17 @@ export function deadlineOf(job: OwnerObject) {
   return { ownMs, endMs: startMsOf(job) + ownMs + decideCredit(job, 0, undefined).seconds * 1000 };
 }
 
-/** Bounds the credit that is left after this wait. It has few values, so that equal Jobs stay one backlog. */
+/**
+ * Returns an upper bound of the credit that a Job has in advance after this wait. It is rounded up
+ * to one of three values, so that the scheduler can still treat similar Jobs as equal.
+ */
 export const maxAheadMs = (waitedMs: number): number =>
   [AHEAD_MS.min, AHEAD_MS.max / 2].find((ms) => waitedMs / 4 <= ms) ?? AHEAD_MS.max;
 
-/** Returns the credit with a wait that still lasts, and the time up to which it covers that wait. */
+/**
+ * Returns the Job's credit in seconds, and the time up to which it covers the wait. If Pods wait
+ * since `waitsSinceMs` and the next credit is due, the credit grows.
+ */
 function decideCredit(job: OwnerObject, nowMs: number, waitsSinceMs: number | undefined) {
   const untilMs = coveredMsOf(job) ?? 0;
   // A resumed or copied Job has a new start, and waits before that do not count.
@@ -89,8 +99,8 @@ interface DeadlinePatch {
 }
 
 /**
- * Returns the next merge patch for a Job, if it needs one. The patch that changes the value takes the
- * field from its managers, so only a second one can return it.
+ * Returns the next merge patch for a Job, if it needs one. A patch that changes the deadline makes
+ * Mezzo the field's manager, so a second patch gives the field back to the former managers.
  * Guarantees: each patch follows from the Job alone, so a new leader continues after any of them.
  */
 export function decideDeadline(
@@ -100,13 +110,17 @@ export function decideDeadline(
 ): DeadlinePatch | undefined {
   const current = job.spec?.activeDeadlineSeconds;
   if (current === undefined) return cleanUp(job);
-  const [own, stored, isStopped] = [ownSecondsOf(job, current), creditOf(job), isJobStopped(job)];
+  const own = ownSecondsOf(job, current);
+  const stored = creditOf(job);
+  const isStopped = isJobStopped(job);
   if (isStopped && own === current) return cleanUp(job);
   const { seconds, untilMs } = decideCredit(job, nowMs, waitsSinceMs);
   if (untilMs === 0) return undefined;
-  const most = isStopped ? own : own + seconds;
-  const wanted = nowMs >= nearMsOf(job) ? most : Math.min(current, most);
+  // Until the deadline is near, Mezzo only ever lowers it.
+  const allowed = isStopped ? own : own + seconds;
+  const wanted = nowMs >= nearMsOf(job) ? allowed : Math.min(current, allowed);
   const present = managersOf(job);
+  /** The managers that the field would have without Mezzo. */
   const managers = present.includes(MEZZO) ? (stored.managers ?? present) : present;
   const credit =
     wanted === current ? { ...stored, seconds } : { seconds, written: wanted, managers };
@@ -124,6 +138,7 @@ export function decideDeadline(
   return isSame && !managedFields ? undefined : { metadata: { annotations, ...managedFields } };
 }
 
+/** Removes Mezzo's annotations, and gives the field back to its managers. */
 function cleanUp(job: OwnerObject): DeadlinePatch | undefined {
   if (!hasCredit(job)) return undefined;
   const annotations = {

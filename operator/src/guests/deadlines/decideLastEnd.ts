@@ -17,7 +17,8 @@ export interface JobLimits {
 
 export function jobLimitsOf(job: OwnerObject): JobLimits | undefined {
   const { parallelism = 1, completions = parallelism } = job.spec ?? {};
-  const [deadline, maxRunSeconds] = [deadlineOf(job), maxRunSecondsOf(job) || undefined];
+  const deadline = deadlineOf(job);
+  const maxRunSeconds = maxRunSecondsOf(job) || undefined;
   const pods = Math.min(parallelism, completions);
   return (deadline ?? maxRunSeconds) ? { deadline, maxRunSeconds, pods } : undefined;
 }
@@ -33,7 +34,12 @@ interface Facts {
   readonly nowMs: number;
 }
 
-/** Returns `Workload.deadlineMs` of Pods that end by themselves. The first limit of each Pod counts. */
+/**
+ * Returns a function that says by when all Pods of a PodSet will have ended, if the waiting ones
+ * start at `startMs`. That is `Workload.deadlineMs`. A Pod ends at the earliest of three limits:
+ * its own `activeDeadlineSeconds`, Kueue's limit on run time, and the deadline of its Job. The
+ * result is `Infinity` if some Pod has none.
+ */
 export function decideLastEnd(facts: Facts): (startMs: number) => number {
   const { pods, limitsOf, hasQueues, minCount, nowMs } = facts;
   const waiting = pods.filter(({ guest }) => guest.isWaiting);
@@ -43,7 +49,8 @@ export function decideLastEnd(facts: Facts): (startMs: number) => number {
     const { ownMs, endMs } = job.deadline;
     // A Job that was resumed since it was read has a new start, and new Pods.
     if (waiting.length === 0) return Math.max(endMs, createdMsOf(pod) + ownMs);
-    // While one Pod waits, the deadline moves whenever no other runs.
+    // Mezzo extends the deadline whenever Pods wait and none runs. So the deadline bounds the run
+    // only if all Pods start together. Some extension is granted in advance, and comes on top.
     const startsWhole =
       waiting.length === pods.length && Math.max(job.pods, pods.length) <= minCount;
     return startsWhole ? Math.max(endMs, startMs + ownMs + maxAheadMs(nowMs - sinceMs)) : Infinity;
@@ -51,14 +58,18 @@ export function decideLastEnd(facts: Facts): (startMs: number) => number {
   const jobs = pods.map(limitsOf);
   return (startMs) =>
     pods.reduce((last, pod, at) => {
-      const ofQueue = (hasQueues && queueLimitOf(pod, jobs[at])) || Infinity;
-      const runMs = 1000 * Math.min(pod.spec.activeDeadlineSeconds ?? Infinity, ofQueue);
+      const queueSeconds = hasQueues ? queueLimitOf(pod, jobs[at]) : undefined;
+      const podSeconds = pod.spec.activeDeadlineSeconds ?? Infinity;
+      const runMs = 1000 * Math.min(podSeconds, queueSeconds || Infinity);
       const ownEndMs = (timeOf(pod.status?.startTime) ?? startMs) + runMs;
       return Math.max(last, Math.min(ownEndMs, byDeadline(pod, jobs[at], startMs)));
     }, 0);
 }
 
-/** Follows `RunLimits`: the topmost limit applies, and that of a Pod only if Kueue knows no such owner. */
+/**
+ * Returns Kueue's limit as `RunLimits` enforces it: that of the topmost owner, or that of the Pod
+ * if Kueue does not queue the kind of its controller.
+ */
 const queueLimitOf = (pod: GuestPod, job: JobLimits | undefined): number | undefined =>
   queuedKindOf(controllerOf(pod))
     ? (pod.guest.reading?.maxRunSeconds ?? job?.maxRunSeconds)

@@ -1,4 +1,7 @@
-/** Source: Kubernetes, Server-Side Apply, "Field management". */
+// When Mezzo extends a Job's `activeDeadlineSeconds`, it becomes the manager of that field, and the
+// author's next server-side apply would conflict with it. So Mezzo edits `managedFields` to give
+// the field back. Source: Kubernetes, Server-Side Apply, "Field management".
+
 import {
   FIELD_MANAGERS,
   type FieldManager,
@@ -20,12 +23,12 @@ export const managersOf = ({ metadata }: KubeObject): string[] =>
     .filter(({ fieldsV1 }) => fieldsV1?.['f:spec']?.[FIELD])
     .map(nameOf);
 
-/** Returns the metadata that passes the deadline from Mezzo to `heirs`; undefined if nothing changes. */
-export function decideManagers(job: KubeObject, heirs: readonly string[]) {
-  if (!managersOf(job).includes(MEZZO) || heirs.includes(MEZZO)) return undefined;
+/** Returns the metadata that gives the deadline back; undefined if nothing changes. */
+export function decideManagers(job: KubeObject, formerManagers: readonly string[]) {
+  if (!managersOf(job).includes(MEZZO) || formerManagers.includes(MEZZO)) return undefined;
   const managedFields = job.metadata[FIELD_MANAGERS]?.map((entry): FieldManager => {
     const { 'f:spec': spec, ...outside } = entry.fieldsV1 ?? {};
-    if (heirs.includes(nameOf(entry)))
+    if (formerManagers.includes(nameOf(entry)))
       return { ...entry, fieldsV1: { ...outside, 'f:spec': { ...spec, [FIELD]: {} } } };
     if (nameOf(entry) !== MEZZO) return entry;
     const { [FIELD]: _deadline, ...rest } = spec ?? {};

@@ -27,12 +27,12 @@ function endMsOf(pod: GuestPod): number {
 }
 
 /**
- * Returns since when a Job is owed time, or undefined while its deadline must run on.
- *
- * A wait counts only while no Pod of the Job runs. Otherwise a Job with quota for five of its ten Pods
- * would never end if those five hang, because the others wait for them.
- * The work of a preempted Pod is lost, so its run counts whatever the others do. That stops once
- * another Pod has run for the whole deadline, because the Job would then have failed without Mezzo too.
+ * Mezzo extends a Job's deadline by the time for which the Job waits for Mezzo. Returns when that
+ * wait began, or undefined if the present time does not count as waiting.
+ * - A gated Pod's wait counts only while no Pod of the Job runs. Otherwise a Job with quota for
+ *   five of its ten Pods would never end if those five hang, because the other five keep waiting.
+ * - A preempted Pod loses its work, so its whole run counts as waiting, even while other Pods run.
+ *   That ends once another Pod has run for the whole deadline: the Job would have failed anyway.
  */
 export function decideWaitStart(facts: WaitFacts): number | undefined {
   const { pod, pods, ownMs, seenRunningMs = 0, nowMs } = facts;
@@ -41,8 +41,10 @@ export function decideWaitStart(facts: WaitFacts): number | undefined {
     const isOverdue = running.some((each) => nowMs - (startMsOf(each) ?? nowMs) >= ownMs);
     return isOverdue ? undefined : (startMsOf(pod) ?? createdMsOf(pod));
   }
-  const ranMs = pods.reduce((last, each) => Math.max(last, endMsOf(each)), 0);
-  // The clock of a node may be ahead, so an end in the future delays no credit.
-  if (running.length > 0 || (ranMs <= nowMs && nowMs - ranMs < CHANGE_MS)) return undefined;
-  return Math.min(nowMs, Math.max(createdMsOf(pod), ranMs, seenRunningMs));
+  if (running.length > 0) return undefined;
+  const lastEndMs = pods.reduce((last, each) => Math.max(last, endMsOf(each)), 0);
+  // The clock of a node may be ahead, so an end in the future delays nothing.
+  const hasJustEnded = lastEndMs <= nowMs && nowMs - lastEndMs < CHANGE_MS;
+  if (hasJustEnded) return undefined;
+  return Math.min(nowMs, Math.max(createdMsOf(pod), lastEndMs, seenRunningMs));
 }

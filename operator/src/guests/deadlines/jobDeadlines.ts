@@ -31,51 +31,61 @@ const RECHECK_MS = 300_000;
 const RUNNING_MS = 60_000;
 const MAX_JOBS = 10_000;
 
-/** A Job may create the replacement only once this Pod has ended. */
+/**
+ * True for a Job's Pod that Mezzo evicts. It counts as waiting, because the Job may create the
+ * replacement only once this Pod has ended.
+ */
 export const isPreempted = ({ metadata }: GuestPod): boolean =>
   metadata.annotations?.[UNTRACKED_AT] !== undefined;
 
-/** Credits the Jobs of a PodSet with the wait of their Pods, and warns the Pods where it cannot. */
+/**
+ * A Job's `activeDeadlineSeconds` runs while its Pods wait for Mezzo. For each Job with waiting
+ * Pods in a PodSet, this class has the wait recorded as a *credit*, by which `DeadlineController`
+ * extends the deadline. Where that is not possible, the Pods get a warning.
+ */
 export class JobDeadlines {
   readonly #options: DeadlineOptions;
   readonly #events: PodEvents;
-  /** The Jobs that need nothing for now, by uid, and the warning for their Pods. */
-  readonly #settled: ExpiringCache<{ readonly warning?: JobFault; readonly isRunning?: true }>;
+  /**
+   * The result of each Job's last check, by uid. The Job is checked again when its entry expires.
+   * `isRunning` says that the Job got no credit, because one of its Pods runs.
+   */
+  readonly #lastChecks: ExpiringCache<{ readonly warning?: JobFault; readonly isRunning?: true }>;
   /** When each Job was last seen with a running Pod beside a waiting one. */
   readonly #seenRunningMs: ExpiringCache<number>;
 
   constructor(options: DeadlineOptions, events: PodEvents) {
     this.#options = options;
     this.#events = events;
-    this.#settled = new ExpiringCache(options.clock, MAX_JOBS);
+    this.#lastChecks = new ExpiringCache(options.clock, MAX_JOBS);
     this.#seenRunningMs = new ExpiringCache(options.clock, MAX_JOBS);
   }
 
   readonly extend = async ({ entries, members }: PodSetQueue): Promise<void> => {
-    const seenBy = this.#options.clock.nowMs() - FIRST_PENDING_REPORT_MS;
+    const seenByMs = this.#options.clock.nowMs() - FIRST_PENDING_REPORT_MS;
     const waiting = [...entries.values()].flatMap(({ pod, seenMs }) =>
-      seenMs <= seenBy && controllerOf(pod)?.kind === BATCH_JOBS.kind ? pod : [],
+      seenMs <= seenByMs && controllerOf(pod)?.kind === BATCH_JOBS.kind ? pod : [],
     );
-    await tryEach(
-      Map.groupBy(
-        [...members.leaving.filter(isPreempted), ...waiting],
-        (pod) => controllerOf(pod)?.uid ?? '',
-      ),
-      async ([uid, pods]) => {
-        const [settled, first] = [this.#settled.get(uid), pods[0] as GuestPod];
-        if (settled === undefined || (settled.isRunning && isPreempted(first)))
-          await this.#extend(uid, first);
-        const { warning } = this.#settled.get(uid) ?? {};
-        for (const pod of pods) if (warning) this.#events.report(pod, warning, 'deadline');
-      },
+    const byJob = Map.groupBy(
+      [...members.leaving.filter(isPreempted), ...waiting],
+      (pod) => controllerOf(pod)?.uid ?? '',
     );
+    await tryEach(byJob, async ([uid, pods]) => {
+      const lastCheck = this.#lastChecks.get(uid);
+      const first = pods[0] as GuestPod;
+      // A preempted Pod earns a credit even while other Pods run.
+      if (lastCheck === undefined || (lastCheck.isRunning && isPreempted(first)))
+        await this.#check(uid, first);
+      const { warning } = this.#lastChecks.get(uid) ?? {};
+      for (const pod of pods) if (warning) this.#events.report(pod, warning, 'deadline');
+    });
   };
 
   /** Returns the time after which `extend` has work for the Job of a waiting Pod. */
   dueInMs(pod: GuestPod): number {
     const { kind, uid = '' } = controllerOf(pod) ?? {};
     if (kind !== BATCH_JOBS.kind) return Number.POSITIVE_INFINITY;
-    return this.#settled.get(uid)?.warning ? CHECK_MS : this.#settled.leftMs(uid);
+    return this.#lastChecks.get(uid)?.warning ? CHECK_MS : this.#lastChecks.leftMs(uid);
   }
 
   #podsOf(uid: string, pod: GuestPod): readonly GuestPod[] {
@@ -83,15 +93,15 @@ export class JobDeadlines {
     return ofOwner.filter(isGuestPod).filter((each) => controllerOf(each)?.uid === uid);
   }
 
-  async #extend(uid: string, oldest: GuestPod): Promise<void> {
+  async #check(uid: string, oldest: GuestPod): Promise<void> {
     const { kube, clock, deadlines, workloads } = this.#options;
     const job = await readJobOf(kube, oldest);
     workloads.noteJob(oldest, job);
     if (job?.spec?.activeDeadlineSeconds === undefined)
-      return this.#settled.set(uid, {}, RECHECK_MS);
+      return this.#lastChecks.set(uid, {}, RECHECK_MS);
     const nowMs = clock.nowMs();
     const warn = (why: string, forMs: number) =>
-      this.#settled.set(uid, { warning: deadlineWarning(job, why) }, forMs);
+      this.#lastChecks.set(uid, { warning: deadlineWarning(job, why) }, forMs);
     // Such a Pod waits for its author, and the deadline may be all that ends its Job.
     if (oldest.guest.fault !== undefined) return warn("the Pod's settings are refused", CHECK_MS);
     const sinceMs = decideWaitStart({
@@ -106,12 +116,16 @@ export class JobDeadlines {
       // A credit may be given late, as long as the deadline has not passed.
       const lateMs = Math.min(RUNNING_MS, (endMsOf(job) - nowMs) / 2);
       this.#seenRunningMs.set(uid, nowMs, RECHECK_MS);
-      return this.#settled.set(uid, { isRunning: true }, Math.max(FIRST_PENDING_REPORT_MS, lateMs));
+      return this.#lastChecks.set(
+        uid,
+        { isRunning: true },
+        Math.max(FIRST_PENDING_REPORT_MS, lateMs),
+      );
     }
     try {
       const credited = await deadlines.credit(job, sinceMs);
       workloads.noteJob(oldest, credited);
-      this.#settled.set(uid, {}, Math.max(CHECK_MS, nextCreditMs(credited) - nowMs));
+      this.#lastChecks.set(uid, {}, Math.max(CHECK_MS, nextCreditMs(credited) - nowMs));
     } catch (error) {
       if (!isKubeError(error, 'forbidden', 'invalid')) throw error;
       warn(`Mezzo cannot extend it: ${error.message}`, RECHECK_MS);

@@ -1,3 +1,6 @@
+// Some settings of a guest are written on its owner and not on the Pod: Kueue's queue, priority
+// class and limit on run time, and the size of a gang. This file derives them from the owner.
+
 import { GUEST_SETTING, type GuestOwner, type OwnerTerms } from '../../../../common/model/guest.ts';
 import { KUEUE_SETTING, kueueMarksOf, type Marked } from '../../../../common/model/queues.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
@@ -33,16 +36,16 @@ export interface OwnerFacts extends ReadOwner {
 }
 
 /**
- * Returns what an owner says about each of its Pods: queue, priority class, gang and run time.
+ * Returns a function that gives the owner's settings for each of its Pods.
  *
- * Guarantees: a new reading changes only work that has not started. A gang starts as a whole, so while
- * one member runs, its late members keep its role, priority and size. If they took a new queue, they
- * would wait there for members that never come. For the same reason, no gang forms beside Pods that
+ * Guarantees: an edit of the owner changes only work that has not started. While one member of a
+ * gang runs, the members that come later keep its role, priority and size. In a new queue they
+ * would wait for members that never come. For the same reason, no gang forms beside Pods that
  * started alone.
  */
 export function decideOwnerTerms(facts: OwnerFacts): (pod: Pod) => OwnerTerms {
   const { owner, object, above, describesGangs, hasQueues } = facts;
-  const top = withMarksOf(object, above ?? object);
+  const top = withMergedMetadata(object, above ?? object);
   const shared = {
     queue: queueLabelOf(top),
     priorityClass: priorityClassOf(top),
@@ -57,19 +60,20 @@ export function decideOwnerTerms(facts: OwnerFacts): (pod: Pod) => OwnerTerms {
     settingOf(pod, GUEST_SETTING.gang) ??
     settingOf(pod, KUEUE_SETTING.group);
   const begun = facts.pods.filter((pod) => isLive(pod) && !hasAdmissionGate(pod));
-  const scattered = new Set(begun.filter((pod) => !startedInGang(pod)).map(gangNameOf));
-  const running = new Map(begun.filter(startedInGang).map((pod) => [gangNameOf(pod), pod]));
+  const begunAlone = new Set(begun.filter((pod) => !startedInGang(pod)).map(gangNameOf));
+  const runningMemberOf = new Map(begun.filter(startedInGang).map((pod) => [gangNameOf(pod), pod]));
   const formsJobGang = hasQueues && owner.kind === BATCH_JOBS.kind;
   const progress = formsJobGang && !beganAlone(facts) ? progressOf(facts) : undefined;
   return (pod) => {
     if (!isInGang(pod)) return shared;
     const name = gangNameOf(pod);
-    const peer = running.get(name);
+    const peer = runningMemberOf.get(name);
     const record = peer && admittedAsOf(peer);
     const started = record && { role: record.role, priority: record.priority };
-    if (scattered.has(name)) return { ...shared, started };
-    const gangSize =
-      progress && (record ? lateSize(record.gangSize, progress) : firstSize(top, pod, progress));
+    if (begunAlone.has(name)) return { ...shared, started };
+    let gangSize: number | undefined;
+    if (progress && record) gangSize = sizeOfRunningGang(record.gangSize, progress);
+    else if (progress) gangSize = sizeOfNewGang(top, pod, progress);
     return { ...shared, started, member: memberOf(pod), gangSize };
   };
 }
@@ -77,7 +81,7 @@ export function decideOwnerTerms(facts: OwnerFacts): (pod: Pod) => OwnerTerms {
 const startedInGang = ({ guest }: Pod): boolean =>
   guest?.admittedAtMs !== undefined && guest.set.startsWith(GANG_PREFIX);
 
-const withMarksOf = (object: KubeObject, above: KubeObject): KubeObject => ({
+const withMergedMetadata = (object: KubeObject, above: KubeObject): KubeObject => ({
   ...above,
   metadata: {
     ...above.metadata,
@@ -86,6 +90,7 @@ const withMarksOf = (object: KubeObject, above: KubeObject): KubeObject => ({
   },
 });
 
+/** Describes the object that the user wrote, for the warnings about Kueue's settings that Mezzo ignores. */
 function sourceOf(top: KubeObject, { owner, object }: OwnerFacts): OwnerTerms['source'] {
   const { apiVersion = '', kind = owner.kind, metadata } = top;
   const { name, namespace = '', uid = '' } = metadata;
@@ -123,7 +128,8 @@ function beganAlone(facts: OwnerFacts): boolean {
 }
 
 function progressOf(facts: OwnerFacts): Progress {
-  const [{ object }, own] = [facts, podsOfJob(facts)];
+  const { object } = facts;
+  const own = podsOfJob(facts);
   const succeeded = own.filter(
     ({ status, metadata }) => status?.phase === 'Succeeded' && !metadata.deletionTimestamp,
   );
@@ -143,12 +149,21 @@ const countIndexes = (text = ''): number =>
     return sum + last - first + 1;
   }, 0);
 
-/** The next Pods of a Job that requires one domain must again start together, to choose one. */
-function firstSize(job: { readonly metadata: Marked }, pod: Pod, { wanted, finished }: Progress) {
+/**
+ * Returns the size of a Job's gang while no member runs. A gang counts finished members as present,
+ * so later Pods usually start one by one. If the Job requires one topology domain, they must start
+ * together again to choose it, so the finished members are added to the size.
+ */
+function sizeOfNewGang(
+  job: { readonly metadata: Marked },
+  pod: Pod,
+  { wanted, finished }: Progress,
+) {
   const size = askedGangSize(job.metadata, pod, wanted);
   const choosesDomain = settingOf(pod, KUEUE_SETTING.requiredTopology) !== undefined;
   return size ? size + (choosesDomain ? finished : 0) : undefined;
 }
 
-const lateSize = (startedWith: number | undefined, { wanted, finished }: Progress) =>
+/** A running gang keeps the size with which it started, unless its Job needs fewer Pods now. */
+const sizeOfRunningGang = (startedWith: number | undefined, { wanted, finished }: Progress) =>
   startedWith && Math.min(startedWith, wanted + finished);

@@ -13,13 +13,17 @@ export interface IgnoredSettings {
   readonly message: string;
 }
 
-/** Applies Kueue's table to the waiting Pods of a PodSet. Returns one entry for each object. */
+/**
+ * Mezzo understands only some of Kueue's labels and annotations. Returns a warning for each object
+ * behind these waiting Pods that has others, so that its author learns that they have no effect.
+ */
 export function decideIgnoredSettings(
   pods: readonly GuestPod[],
   namespace: KueueWork['namespace'],
 ): readonly IgnoredSettings[] {
   const objectOf = (pod: GuestPod): KubeObject => pod.guest.reading?.source ?? pod;
   const read = pods.filter((pod) => !awaitsOwner(pod));
+  // One Pod stands for all Pods of its object.
   const samples = new Map(read.map((pod) => [objectOf(pod).metadata.uid, pod]));
   return [...samples.values()].flatMap((pod) => {
     const message = describeIgnored({ ...workOf(pod), namespace });

@@ -1,6 +1,7 @@
 /**
- * kube-scheduler binds no Pod of a PodGroup while another one has a gate. So if only a part of a group
- * has room, Mezzo must bind that part itself.
+ * Decides how Mezzo admits the Pods of a PodGroup, which is Kubernetes's own kind of gang.
+ * kube-scheduler binds no Pod of a PodGroup while another one has a gate. So if a group of 10 Pods
+ * needs 4, and only 6 have room, Mezzo must bind those 6 itself.
  * Source: Kubernetes 1.37, `pkg/scheduler/backend/queue/scheduling_queue.go`, `runPreEnqueuePlugins`.
  */
 import { ADMISSION_GATE, type GroupReading } from '../../../../common/model/guest.ts';
@@ -20,13 +21,18 @@ export interface PodGroupSpec {
 /** The other members of a group that has room are admitted within this time. */
 export const ADMIT_GROUP_MS = 2_000;
 
-/** Returns what a PodGroup means for its live Pods. */
+/**
+ * Returns how many of a PodGroup's live Pods Mezzo admits together, and whether it may bind them.
+ */
 export function decidePodGroup(spec: PodGroupSpec, pods: readonly Pod[]): GroupReading {
   const { minCount = 1 } = spec.schedulingPolicy?.gang ?? {};
   const mayBind = !spec.schedulingConstraints && !spec.parentCompositePodGroupName;
-  // A part that nobody can bind would only keep its room from others.
+  // Only kube-scheduler can bind a group with constraints or claims, and only once no Pod has a
+  // gate. A part of such a group would keep its room from others without starting, so all Pods go
+  // together.
   const needsAll = minCount > 1 && (!mayBind || pods.some(hasClaims)) && !pods.some(hasNode);
-  // Pods that started outside the gang count for Kubernetes, and would be expected for ever.
+  // Pods that started outside Mezzo's gang count towards Kubernetes's minimum. If the gang's size
+  // included them, it would wait for them for ever.
   const outside = pods.filter((pod) => !isInGang(pod)).length;
   const size = Math.max(minCount, needsAll ? pods.length : 0) - outside;
   return { kind: 'read', minCount, mayBind, size: Math.min(size, MAX_GANG_SIZE) };
@@ -39,8 +45,8 @@ interface BindingFacts {
 }
 
 /**
- * Returns those of a group's live Pods that Mezzo binds: admitted ones that wait only for its gate
- * on others.
+ * Returns the Pods of a group that Mezzo binds itself: the admitted ones that kube-scheduler holds
+ * back only because other members still have Mezzo's gate. They must reach the group's minimum.
  */
 export function decideBindings(
   pods: readonly Pod[],

@@ -1,7 +1,11 @@
 /**
- * What the Pods of other controllers keep in a role that has closed to their namespace. The allowances
- * of one namespace in one role are granted together, once, and stored in a PodSet without Pods. Users
- * can change the owner and the size of a running Pod, so every Pod is counted against that record.
+ * An administrator can close a role to a namespace whose guests already run in that role. Each owner
+ * then gets an *allowance*: the number, size and tier of the Pods that it has now. A Pod within its
+ * owner's allowance is *covered*, and the closed role still pays for it.
+ *
+ * The allowances of one namespace in one role are granted together, once, and stored in a PodSet
+ * without Pods: the *record*. Users can change the owner and the size of a running Pod, so every Pod
+ * is counted against that record.
  */
 import type { Guest, GuestOwner } from '../../../../common/model/guest.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
@@ -80,11 +84,14 @@ export type Claim = Pick<Guest, 'role' | 'owner' | 'tier'>;
 /** True if the closed role pays for the Pod. A Pod that has started comes before one that waits. */
 export function isCovered(pod: Pod, { role, owner, tier }: Claim, facts: AllowanceFacts): boolean {
   const record = facts.recordOf(role);
+  // Until the record exists, the role pays for the Pods that it has paid for so far.
   if (record === undefined) return admittedAsOf(pod) !== undefined || facts.hasPaid(role);
   const allowance = allowanceOf(record, owner);
   if (!allowance || !allowsTask(allowance, { ...taskAmounts(pod), tier })) return false;
   const covered = facts.coveredIn(role, owner);
   if (covered.length < allowance.tasks) return true;
+  // The allowance is used up. The Pod may be among the covered ones, or may displace one that
+  // waits.
   const isStarted = hasStarted(pod);
   const others = covered.filter(
     (other) => other.metadata.name !== pod.metadata.name && (!isStarted || hasStarted(other)),

@@ -1,3 +1,6 @@
+// Explains why a guest, or a gang of guests, could never start, even if nothing else ran: it alone
+// exceeds a limit of its role, or the capacity of the nodes that match it.
+
 import { type Gang, type MemberBatch, partMinimumOf } from '../../../../common/model/gang.ts';
 import { GUEST_SETTING } from '../../../../common/model/guest.ts';
 import {
@@ -17,7 +20,11 @@ import { limitBelow } from '../../workloads/rules/limitExcess.ts';
 import type { GuestPod } from './members.ts';
 import { readSettings } from './settings.ts';
 
-/** Returns the old tasks from which a Pod may inherit above a limit. A Pod that does not exist yet may have any revision. */
+/**
+ * Returns the ended Pods that `pod` replaces in an update. It may take over their quota even above
+ * a limit. A `Vacancy` is the room of an ended Pod, kept for its replacement. If `pod` does not
+ * exist yet, it may have any revision.
+ */
 export const updatedBy = (pod: GuestPod | undefined, vacancies: readonly Vacancy[]) =>
   vacancies
     .filter((each) => each.isForRollout || revisionOf(each.old.pod) !== (pod && revisionOf(pod)))
@@ -46,6 +53,7 @@ export function uncheckedLimit(
   policy: JobPolicy,
 ): JobFault | undefined {
   if (claims?.replaced === undefined) return undefined;
+  // A huge request finds any limit on these resources.
   const resources = Object.fromEntries(
     claims.replaced.map((name) => [name, Number.MAX_SAFE_INTEGER]),
   );
@@ -92,13 +100,15 @@ export function guestGangExcess(
     count: 'that number',
     members: 'Pods',
   };
-  const samples = Array.from(
+  const onePerPart = Array.from(
     Map.groupBy(members, ({ group }) => group.gang?.part).values(),
     ([task]) => task as Member,
   ).filter(({ group }) => partMinimumOf(group.gang) > 0);
-  const first = samples[0]?.group;
+  // A gang without parts has only members of one size.
+  const first = onePerPart[0]?.group;
   if (first?.gang?.parts === undefined) return first && gangExcess(first, policy, words);
-  for (const { group, podName, isExpected } of samples) {
+  // Checks each part as if it were a gang of its own.
+  for (const { group, podName, isExpected } of onePerPart) {
     const { parts: _all, part, ...gang } = group.gang ?? first.gang;
     const minCount = partMinimumOf(group.gang);
     const which = parts || isExpected ? `of part ${part}` : `like ${podName}`;
@@ -108,7 +118,8 @@ export function guestGangExcess(
     });
     if (fault !== undefined) return fault;
   }
-  const batches = samples.map(({ group }) => ({
+  // Checks all parts together: against the limits, and then against the nodes.
+  const batches = onePerPart.map(({ group }) => ({
     group: { ...group, constraints: group.constraints.filter(isWritten) },
     count: partMinimumOf(group.gang),
   }));

@@ -1,3 +1,7 @@
+// The members of a gang can differ, as a launcher and its workers do. A *part* is the members of
+// one kind. This file says which parts a gang of guests has, how many members each needs, and what
+// the members that do not exist yet will request. `head` is the Pod that stands for the gang.
+
 import { largestFirst } from '../../../../common/model/gang.ts';
 import type { GuestGang, GuestGangPart } from '../../../../common/model/guest.ts';
 import type { GangPart, TaskGroup } from '../../../../common/model/job.ts';
@@ -36,13 +40,16 @@ export function decideParts(
   gang: GuestGang,
   members: Members,
 ): readonly GuestPart[] {
-  const parts = gang.parts ? declaredParts(head, gang.parts, members) : shapes(head, gang, members);
+  const parts = gang.parts
+    ? declaredParts(head, gang.parts, members)
+    : partsByShape(head, gang, members);
   return parts.sort(
     (left, right) =>
       largestFirst(sizeOfPart(left), sizeOfPart(right)) || comparePaths(left.name, right.name),
   );
 }
 
+/** Returns the parts that the gang's owner declares, each with a template and a minimum. */
 function declaredParts(
   head: GuestPod,
   parts: readonly GuestGangPart[],
@@ -81,10 +88,13 @@ function podFrom({ name, template }: GuestGangPart, head: GuestPod): GuestPod {
 }
 
 /**
- * Divides the oldest Pods that make up the minimum by their shapes. Children are a part of their own.
- * The shape of other missing members is unknown, so they get that of the largest Pod.
+ * Derives the parts of a gang that declares only its size: Pods with equal needs form a part. The
+ * oldest Pods count towards the minimums, until the size is reached.
+ * Missing members join the part with the largest Pods, because their needs are unknown. If the head
+ * creates them itself, as a Spark driver does, they form the part `children`, with
+ * `childResources`.
  */
-function shapes(
+function partsByShape(
   head: GuestPod,
   { size, childResources }: GuestGang,
   members: Members,
@@ -118,7 +128,10 @@ function shapes(
   ];
 }
 
-/** A ResourceQuota for limits makes each Pod state them, and they are at least its requests. */
+/**
+ * Returns a Pod like a future child. It has limits too: under a ResourceQuota on limits, every Pod
+ * must state them, and they are at least its requests.
+ */
 function childOf({ metadata }: Pod, size: Resources): Pod {
   const requests = resourcesToKube(size);
   const resources = { requests, limits: requests };
@@ -130,7 +143,10 @@ function hasSucceeded(pod: Pod): boolean {
   return state.state === 'FINISHED' && !deleting;
 }
 
-/** Pods of an earlier run may have the gang's name. They ended before this run had a Pod. */
+/**
+ * Returns the members of this run that have succeeded. Pods of an earlier run may have the gang's
+ * name too, but they have another controller, and ended before this run had a Pod.
+ */
 function finishedOf({ gated, staying, ended }: Members): readonly GuestPod[] {
   const live = [...gated, ...staying];
   const controllers = new Set(live.flatMap((pod) => controllerOf(pod)?.uid ?? []));

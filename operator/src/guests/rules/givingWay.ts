@@ -1,3 +1,6 @@
+// Orders the tasks of a role by which gives up its quota first, when another Pod of the same role
+// must have it: the Pod of a DaemonSet, or a protected Pod that has taken the role above a limit.
+
 import { isEssential } from '../../../../common/model/grade.ts';
 import { isSystemPod } from '../../../../common/model/guest.ts';
 import { isEmpty } from '../../../../common/model/resources.ts';
@@ -6,9 +9,11 @@ import { byTierAndPriority } from '../../sharing/rank.ts';
 import type { OwnerTerms } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
-// Which tasks of a role give up their quota first, for another Pod of the same role.
-
-/** A gang would lose all its Pods, and a reservation counts in a limit even when it is empty. */
+/**
+ * True for a preemptible task that may be evicted to free quota. A member of a gang may not,
+ * because the gang would lose all its Pods. Nor may a task in a Reservation, which counts in limits
+ * even when empty.
+ */
 export const canRepay = ({ pod: { guest }, tier, reserved }: TaskView): boolean =>
   guest?.isEvictable !== false &&
   guest?.gang === undefined &&
@@ -20,7 +25,10 @@ const lowestAndYoungestFirst = (left: TaskView, right: TaskView): number =>
   right.createdAtMs - left.createdAtMs ||
   (left.key < right.key ? -1 : 1);
 
-/** Yields the victims one by one, because each eviction can make a later task essential. */
+/**
+ * Yields the spare tasks, and then the essential ones. It judges each task only when the caller
+ * asks for the next, because each eviction can make a later task essential.
+ */
 export function* spareFirst(
   tasks: readonly TaskView[],
   essentials: Essentials,
@@ -62,6 +70,7 @@ export function sortRoleTasks(
   } = Object.groupBy(staying, (task) => {
     if (isSystemPod(task.pod)) return 'system';
     if (isEssential(essentials.judge(task).grade)) return 'essential';
+    // The following tasks are judged as if this one were gone.
     essentials.setRemoved(task, true);
     return 'spare';
   });

@@ -1,3 +1,6 @@
+// Checks the role, the tier and the other settings that a guest asks for. A guest with a fault
+// keeps its gate, and the fault's message tells its author what to correct.
+
 import { shortList } from '../../../../common/explain/phrases.ts';
 import { GUEST_SETTING, type Guest, NAMESPACE_ROLE } from '../../../../common/model/guest.ts';
 import { type RolePath, rolePath } from '../../../../common/model/ids.ts';
@@ -22,7 +25,10 @@ import type { Settings } from './settings.ts';
 
 type Fault = NonNullable<Guest['fault']>;
 
-/** A refusal names the role as `closed` if an allowance may still cover the Pod there. */
+/**
+ * If the role has closed to the namespace, the refusal names it as `closed`. The Pod may then still
+ * run there under an allowance, which lets earlier work keep its size.
+ */
 export type RoleVerdict = Result<RolePath, Fault & { readonly closed?: RolePath }>;
 
 /** Finds the role that a Pod or its namespace names, by its path or by its form in a label. */
@@ -33,13 +39,12 @@ export function decideRole(
   const { tenancy, namespace } = payers;
   const { roles } = tenancy;
   const name = rolePath(named.name);
-  // A Pod cannot name the default role, or it could leave the limit of its namespace's role.
+  // A namespace may always name the default role. A Pod may not if its namespace has a role, or it
+  // could escape that role's limit.
   if (named.by === 'namespace' && name === DEFAULT_ROLE) return ok(name);
   const path = findRole(roles, name);
-  if (
-    (path ?? name) === DEFAULT_ROLE &&
-    decideAccess(tenancy, namespace, DEFAULT_ROLE) === 'closed'
-  ) {
+  const namesDefault = (path ?? name) === DEFAULT_ROLE;
+  if (namesDefault && decideAccess(tenancy, namespace, DEFAULT_ROLE) === 'closed') {
     const own = tenancy.named.get(namespace);
     const given = new Set([
       roleOfNamespace(roles, namespace, own),
@@ -112,9 +117,13 @@ function tooManyResources({ pod }: CheckInput): Fault | undefined {
 }
 
 function tierNotAllowed({ pod, role, tier, settings }: CheckInput): Fault | undefined {
-  const isMoved = requestsLentCpu(pod.spec);
-  const fault = tierFault(role, tier, settings.tier || isMoved ? 'tier' : "the Pod's default tier");
-  const again = isMoved ? ', and create the Pod again without a request for idle CPU' : '';
+  const asksForLentCpu = requestsLentCpu(pod.spec);
+  const fault = tierFault(
+    role,
+    tier,
+    settings.tier || asksForLentCpu ? 'tier' : "the Pod's default tier",
+  );
+  const again = asksForLentCpu ? ', and create the Pod again without a request for idle CPU' : '';
   const message = `${fault?.message}; name one of them in the label ${GUEST_SETTING.tier}${again}`;
   return fault && { ...fault, message };
 }

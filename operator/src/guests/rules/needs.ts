@@ -1,3 +1,6 @@
+// Translates a gated guest into the scheduler's terms (`needsOf`), and builds the Pod as it will be
+// once Mezzo has admitted it (`asAdmittedGuest`).
+
 import {
   ADMITTED_AS,
   ADMITTED_LABEL,
@@ -39,8 +42,8 @@ const isPausePod = ({ spec: { priority = 0, containers } }: Pod): boolean =>
   priority < 0 && containers.every(({ image }) => /(^|\/)pause([-:@][^/]*)?$/.test(image));
 
 /**
- * True for a Pod that gives way although a role may pay for it: a pause Pod, or a counted Pod of
- * negative priority. Mezzo evicts no counted Pod, so it leaves both kinds to kube-scheduler.
+ * True for a Pod that kube-scheduler may preempt although a role pays for it: a pause Pod, or a Pod
+ * of negative priority that Mezzo only counts, and so never evicts itself.
  */
 export const givesWay = (pod: Pod): boolean =>
   isPausePod(pod) || (pod.guest?.isOnlyCounted === true && (pod.spec.priority ?? 0) < 0);
@@ -88,21 +91,26 @@ export const needsOf = memoize((pod: GuestPod): Needs => {
 });
 
 /**
- * A Pod without a controller is production by default only because nothing would replace it, so it
- * preempts nothing by tier. Nor does a Pod that has the tier from its class, which any user may name.
- * A protected database does, or it might not return after an eviction.
+ * Returns the restrictions on what the Pod may evict.
+ * - `onlyReclaims`: the Pod is production only to protect it, so it preempts nothing by tier. That
+ *   holds for a Pod without a controller, and for one with a `system-*` PriorityClass, which any user
+ *   may name. A protected database does preempt, or it might not return after an eviction.
+ * - `isRankedByDefault`: nobody has chosen the tier or the priority by which the Pod preempts.
  */
 function rightsOf(
   pod: GuestPod,
 ): Pick<TaskGroup, 'onlyReclaims' | 'neverPreempts' | 'isRankedByDefault'> {
   const { tier, isTierNamed } = pod.guest;
-  const isByDefault = tier === 'production' && settingOf(pod, GUEST_SETTING.tier) !== tier;
-  const isOnlyProtected = isByDefault && (controllerOf(pod) === undefined || isCritical(pod));
-  const isRaised =
+  const isProductionByDefault =
+    tier === 'production' && settingOf(pod, GUEST_SETTING.tier) !== tier;
+  const onlyReclaims =
+    isProductionByDefault && (controllerOf(pod) === undefined || isCritical(pod));
+  const hasPriorityOfDatabase =
     pod.protectedBy === NAMESPACE_PROTECT_STATEFUL && namedPriorityOf(pod) === undefined;
+  const isRankedByDefault = tier === 'production' ? !isTierNamed : hasPriorityOfDatabase;
   return {
-    ...((tier === 'production' ? !isTierNamed : isRaised) && { isRankedByDefault: true }),
-    ...(isOnlyProtected && { onlyReclaims: true }),
+    ...(isRankedByDefault && { isRankedByDefault }),
+    ...(onlyReclaims && { onlyReclaims }),
     ...(pod.spec.preemptionPolicy === 'Never' && {
       neverPreempts: 'its PriorityClass has preemptionPolicy Never',
     }),
@@ -116,6 +124,7 @@ const namedPriorityOf = (pod: Pod): number | undefined =>
   pod.guest?.classPriority ??
   (admittedAsOf(pod)?.priority || undefined);
 
+/** Returns Kueue's limit on the run time, for the record of the admission. 0 says that the owner has none. */
 const runLimitOf = (pod: GuestPod): number | undefined =>
   admittedAsOf(pod)?.maxRunSeconds ??
   (pod.guest.reading?.source && (pod.guest.reading.maxRunSeconds ?? 0));
@@ -131,9 +140,10 @@ export function asAdmittedGuest(
   // The value of a PriorityClass needs no record, because it cannot change.
   const priority = namedPriorityOf(pod) ?? 0;
   const { uid = '', labels, annotations: all = {} } = pod.metadata;
-  // The author may have named an agent.
+  // Drops the annotations that only Mezzo may set, in case the Pod's author has written them.
   const { [ANNOTATION.agent]: _agent, [ANNOTATION.reserved]: _reserved, ...annotations } = all;
-  // A Pod that is placed again has no gate, so its pin cannot change.
+  // The pin is the node affinity that an earlier admission has added. Without a gate, it cannot
+  // change.
   const { pin } = admittedAsOf(pod) ?? {};
   const terms: AdmittedAs = {
     uid,

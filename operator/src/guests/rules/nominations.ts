@@ -1,3 +1,5 @@
+// Facts about kube-scheduler's own preemption, and about the node that it or Mezzo has nominated.
+
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { disruptionTargetOf } from '../../tasks/endCause.ts';
@@ -15,7 +17,8 @@ export const isIrreplaceable = (pod: GuestPod): boolean =>
   controllerOf(pod) === undefined && pod.guest.tier === 'production';
 
 /**
- * True if the admission of a guest was interrupted. kube-scheduler would keep its room for ever.
+ * True if an admission was interrupted after it had nominated a node. kube-scheduler would keep
+ * room for the Pod on that node for ever.
  */
 export const hasStaleNomination = ({ guest, status }: GuestPod): boolean =>
   guest.isWaiting && Boolean(status?.nominatedNodeName);

@@ -22,7 +22,10 @@ export const decidePayer = (recorded: RolePath, facts: PayerFacts): RolePath =>
     ? defaultPayer(facts)
     : recorded;
 
-/** True if an allowance can cover the namespace's guests in the role. They get none in `*`. */
+/**
+ * True if the role takes no new work of the namespace, but still pays for the guests that ran there
+ * before, up to their allowance. Guests get no allowance in `*`.
+ */
 export const isClosed = (role: RolePath, { tenancy, namespace }: PayerFacts): boolean =>
   role !== DEFAULT_ROLE &&
   tenancy.roles.has(role) &&

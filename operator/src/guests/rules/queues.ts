@@ -1,3 +1,7 @@
+// Lets work that was written for Kueue run unchanged. Two annotations of the namespace map Kueue's
+// queues to roles, and its priority classes to priorities. A Pod's own label comes before that of
+// its owner (`reading`), and Mezzo's own settings come before both.
+
 import { shortList } from '../../../../common/explain/phrases.ts';
 import { GUEST_SETTING, type OwnerReading } from '../../../../common/model/guest.ts';
 import { MAX_PRIORITY } from '../../../../common/model/job.ts';
@@ -42,8 +46,8 @@ export const needsOwnerLabels = (pod: Pod, facts: QueueFacts): boolean =>
   (facts.priorityClasses !== undefined &&
     !(admittedAsOf(pod) ?? settingOf(pod, GUEST_SETTING.priority) ?? priorityClassOf(pod)));
 
-/** In the record of an admission, 0 stands for the default priority. */
-const withValue = (settings: Settings, priority: number): Settings =>
+/** Sets a priority that comes from a class. 0 stands for the default priority, and sets nothing. */
+const withPriority = (settings: Settings, priority: number): Settings =>
   priority === 0 ? settings : { ...settings, priority, classPriority: priority };
 
 /** Returns the settings with the priority of Kueue's class, unless they have one. */
@@ -51,13 +55,15 @@ export function withPriorityClass(pod: Pod, settings: Settings, facts: QueueFact
   if (facts.priorityClasses === undefined || settings.priority !== undefined) return settings;
   if (admittedAsOf(pod)) return settings;
   const { started, priorityClass } = facts.reading ?? {};
-  if (started && priorityClassOf(pod) === undefined) return withValue(settings, started.priority);
+  // A late member of a gang has the priority with which the gang started.
+  if (started && priorityClassOf(pod) === undefined)
+    return withPriority(settings, started.priority);
   const name = priorityClassOf(pod) ?? priorityClass;
   if (name === undefined) return settings;
   const text = parseQueues(facts.priorityClasses).get(name) ?? '';
-  if (/^\d+$/.test(text) && +text <= MAX_PRIORITY) return withValue(settings, +text);
+  if (/^\d+$/.test(text) && +text <= MAX_PRIORITY) return withPriority(settings, +text);
   const error = `${KUEUE_LABEL.priorityClass} is \`${name}\`, which has no value from 0 to ${MAX_PRIORITY} in the namespace's annotation ${NAMESPACE_PRIORITIES}`;
-  // A running Pod with a fault would count as production.
+  // Only a gated Pod gets the error, because a running Pod with an error would count as production.
   return hasAdmissionGate(pod) ? { ...settings, error: settings.error ?? error } : settings;
 }
 
@@ -69,7 +75,7 @@ export function decideQueueRole(
 ): RoleVerdict | undefined {
   if (facts.queues === undefined) return undefined;
   const reading = needsOwnerQueue(pod, facts) ? facts.reading : undefined;
-  // A late member joins its gang in the role in which that started.
+  // A late member of a gang joins the role in which the gang started.
   const joined = reading?.started && decideRole({ name: reading.started.role, by: 'Pod' }, payers);
   if (joined && (joined.ok || joined.refusal.closed)) return joined;
   const label = `the label ${QUEUE_LABEL} of ${reading ? `${reading.of.kind} ${reading.of.name}` : 'the Pod'}`;

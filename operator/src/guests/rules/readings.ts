@@ -1,3 +1,7 @@
+// A guest's queue, priority or gang can depend on its owner or its PodGroup, which Mezzo does not
+// cache. A *reading* is what Mezzo has read of them for one Pod. This file says which Pods need
+// one. A reading with `isRead: false` asks for the read, and the Pod keeps its gate until then.
+
 import type { Guest, GuestOwner, OwnerReading } from '../../../../common/model/guest.ts';
 import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { gangOwnerOf } from '../../../../common/schema/gangOwner.ts';
@@ -13,7 +17,7 @@ import { needsOwnerLabels, type QueueFacts } from './queues.ts';
 export interface ReadingFacts extends QueueFacts {
   /** The kinds of owners whose Pods form gangs. */
   readonly gangsOf?: readonly string[] | undefined;
-  /** Returns true if a live Pod of the namespace expects children. */
+  /** Returns true if a live Pod of the namespace declares that it will create further Pods, its children. */
   readonly hasParents?: () => boolean;
 }
 
@@ -27,7 +31,7 @@ export function enabledGangOwnerOf(
   return isEnabled ? owner : undefined;
 }
 
-/** True if the Pod's controller may belong to a Pod that expects children. */
+/** True if the Pod may be a child: its controller may be owned by a Pod that declares children. */
 export const mayDescend = (pod: Pod): boolean =>
   hasAdmissionGate(pod) && readableOwnerOf(pod) !== undefined && !hasGangSetting(pod);
 
@@ -35,10 +39,12 @@ export const mayDescend = (pod: Pod): boolean =>
 export function decideReading(pod: Pod, facts: ReadingFacts): OwnerReading | undefined {
   const { reading } = facts;
   const gangOwner = enabledGangOwnerOf(pod, facts.gangsOf);
-  if (gangOwner && !needsGangOwner(pod, facts) && reading?.error === undefined)
-    return { of: gangOwner };
-  // A member that has succeeded counts towards its gang, so an ended one is read too.
-  if (gangOwner) return reading?.isRead === undefined ? { of: gangOwner, isRead: false } : reading;
+  if (gangOwner) {
+    // Without `isRead`, the reading only names the owner, and nothing is read.
+    if (!needsGangOwner(pod, facts) && reading?.error === undefined) return { of: gangOwner };
+    // A member that has succeeded counts towards its gang, so the owner is read for an ended Pod too.
+    return reading?.isRead === undefined ? { of: gangOwner, isRead: false } : reading;
+  }
   const isNeeded =
     needsPodGroup(pod) ||
     ((needsOwnerLabels(pod, facts) || waitsInQueue(pod, facts)) &&
@@ -48,7 +54,10 @@ export function decideReading(pod: Pod, facts: ReadingFacts): OwnerReading | und
   return reading ?? { of: guestOwnerOf(pod), isRead: false };
 }
 
-/** Even if the Pod has its own queue and priority, its owner may ask for a gang or a limit. */
+/**
+ * True for a gated Pod in a namespace with Kueue's queues. Even if the Pod names its own queue and
+ * priority, its owner may ask for a gang or a limit on run time.
+ */
 export const waitsInQueue = (pod: Pod, { queues }: QueueFacts): boolean =>
   queues !== undefined && hasAdmissionGate(pod);
 
@@ -61,7 +70,7 @@ export const awaitsOwner = ({ guest }: Pod): boolean => guest?.reading?.isRead =
 export const readingKeysOf = ({ guest, metadata }: Pod): readonly string[] =>
   guest?.reading ? [ownerKeyOf(metadata.namespace ?? '', guest.reading.of)] : [];
 
-/** A gated Pod must not start alone, or in the wrong role, because its owner is not known yet. */
+/** Returns why a gated Pod waits for its reading. Without it, the Pod might start alone or in the wrong role. */
 export function unreadFault(pod: Pod, reading: OwnerReading | undefined): Guest['fault'] {
   if (reading?.isRead !== false || !hasAdmissionGate(pod)) return missingGroupFault(pod, reading);
   const { of, error } = reading;

@@ -1,3 +1,7 @@
+// Parses the labels and annotations by which a guest asks for a role, tier, priority, pools or
+// gang. An invalid value counts as unset, and `Settings.error` describes the first one. `reading`
+// is what Mezzo has read of the Pod's owner and PodGroup, which can also define a gang.
+
 import {
   ADMITTED_LABEL,
   type GroupReading,
@@ -109,7 +113,7 @@ interface Reader {
   readonly errors: string[];
 }
 
-/** Of the settings of a system Pod, only the role counts. */
+/** Returns the settings of a Pod. For a system Pod, only the role counts. */
 export const readSettings = (pod: Pod, reading = pod.guest?.reading): Settings =>
   isSystemPod(pod) ? { role: settingOf(pod, GUEST_SETTING.role) } : readAllSettings(pod, reading);
 
@@ -127,7 +131,7 @@ function readAllSettings(pod: Pod, reading: OwnerReading | undefined): Settings 
   const tier = read(GUEST_SETTING.tier, TIER);
   const priority = read(GUEST_SETTING.priority, wholeNumber(0, MAX_PRIORITY));
   const pools = read(GUEST_SETTING.pools, POOLS);
-  const own = member ? ownedGang(member, errors) : statedGang(pod, { read, errors }, reading);
+  const own = member ? gangOfOwner(member, errors) : gangOfSettings(pod, { read, errors }, reading);
   const { gangName, gang, sizedBy } =
     tier === 'revocable' ? own : withPodGroup(pod, own, reading?.group);
   const seconds = read(GUEST_SETTING.gangTimeout, wholeNumber(1, MAX_GANG_TIMEOUT_SECONDS));
@@ -155,14 +159,18 @@ function readAllSettings(pod: Pod, reading: OwnerReading | undefined): Settings 
 
 type NamedGang = Pick<Settings, 'gangName' | 'gang' | 'sizedBy'>;
 
-/** Kubernetes enforces the minimum of a PodGroup, so only a gang of at least that size can replace it. */
+/**
+ * Returns the Pod's PodGroup as its gang, unless its `own` gang is at least as large. Kubernetes
+ * enforces the minimum of a PodGroup, so a smaller gang could not start.
+ */
 function withPodGroup(pod: Pod, own: NamedGang, group: GroupReading | undefined): NamedGang {
   if (group?.kind !== 'read' || group.size <= (own.gang?.size ?? 1)) return own;
   const gangName = settingOf(pod, GUEST_SETTING.gang) ?? `PodGroup/${podGroupOf(pod)}`;
   return { gangName, gang: { size: group.size }, sizedBy: `PodGroup ${podGroupOf(pod)}` };
 }
 
-function ownedGang({ owner, name, parts, part }: Membership, errors: string[]): NamedGang {
+/** Returns the gang that an owner such as a training job describes. */
+function gangOfOwner({ owner, name, parts, part }: Membership, errors: string[]): NamedGang {
   const size = parts.reduce((sum, { minCount }) => sum + minCount, 0);
   if (size <= MAX_GANG_SIZE) return { gangName: name, gang: { size, parts, part } };
   errors.push(
@@ -175,7 +183,12 @@ function ownedGang({ owner, name, parts, part }: Membership, errors: string[]): 
 export const jobGangSizeOf = (pod: Pod, reading = pod.guest?.reading): number | undefined =>
   (admittedAsOf(pod) ?? reading)?.gangSize;
 
-function statedGang(
+/**
+ * Returns the gang that the settings ask for. The first of these gives its size: the number of
+ * children that the Pod will create, Mezzo's gang size, the size of Kueue's group, or the Pod's
+ * Job.
+ */
+function gangOfSettings(
   pod: Pod,
   { read, errors }: Reader,
   reading: OwnerReading | undefined,

@@ -1,3 +1,8 @@
+// Recognises the ways in which a Pod can add to its role's use without Mezzo's check of the limits:
+// it is created with a node, is bound while it waits, grows, or moves to another role or tier.
+// Mezzo checks such a Pod afterwards, and stops it if it exceeds a limit. Changes of Quotas, Roles
+// and namespaces are not among these ways, so they stop no Pod.
+
 import { ABOVE_LIMIT, isCritical, isNeverGated } from '../../../../common/model/guest.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
@@ -12,10 +17,7 @@ import { createdMsOf } from './members.ts';
 import { queueLabelOf } from './queues.ts';
 import { readSettings } from './settings.ts';
 
-// Which changes of a Pod add to a role's use without having passed the check of its limits. The
-// changes of Quotas, Roles and namespaces are not among them, so these stop no Pod.
-
-/** True if Mezzo takes back what the Pod holds above a limit. */
+/** True if Mezzo stops the Pod when it has taken its role above a limit. */
 export function isHeldToLimits(pod: Pod, isAdmittedNamespace: boolean): boolean {
   const { guest, metadata } = pod;
   // Mezzo itself resizes an executor, by the offers that its framework has accepted.
@@ -38,13 +40,17 @@ export const boundMsOf = (pod: Pod): number =>
   createdMsOf(pod);
 
 /** True if kube-scheduler has bound a guest that waited without a gate, and that its owner would replace. */
-export const isBoundWhileWaiting = (before: Pod, after: Pod): boolean =>
-  (before.guest?.isWaiting === true ||
-    (!hasNode(before) && admittedAsOf(before)?.unplaced === true)) &&
-  !hasAdmissionGate(before) &&
-  daemonNodeOf(after) === undefined &&
-  (after.guest?.isEvictable === true || after.guest?.isProtected === true || isCritical(after)) &&
-  after.guest?.isUngated !== true;
+export function isBoundWhileWaiting(before: Pod, after: Pod): boolean {
+  const wasWaiting =
+    before.guest?.isWaiting === true ||
+    (!hasNode(before) && admittedAsOf(before)?.unplaced === true);
+  if (!wasWaiting || hasAdmissionGate(before) || daemonNodeOf(after) !== undefined) return false;
+  const { guest } = after;
+  const wouldBeReplaced =
+    guest?.isEvictable === true || guest?.isProtected === true || isCritical(after);
+  // Limits do not apply to the start of a Pod whose gate another client has removed.
+  return wouldBeReplaced && guest?.isUngated !== true;
+}
 
 export const hasGrown = (before: Pod, after: Pod): boolean =>
   before.spec !== after.spec &&

@@ -1,3 +1,16 @@
+// A gang does no work while one of the members that it needs is *stuck*, for example in a crash
+// loop or on an image that cannot be pulled. Its other members still take room. So after a
+// time-out, Mezzo evicts the whole gang, and lets it try again later. `status.stuck` of the PodSet
+// records the state:
+//
+// - timing (`since`): a needed member is stuck, and the time-out runs. See `decideTimeout`.
+// - recovering (`clearSince`): no needed member is stuck now. See `decideRecovery`.
+// - stopping (`stoppedAt`): the gang has timed out, and is being evicted. See `decideStop`.
+// - backing off (`retryAt`): all members have ended, and new ones wait. See `decideBackOff`.
+//
+// Each step returns the whole next record, so a field that it leaves out is removed. `timeouts`
+// counts the stops in a row, and each of them doubles the back-off.
+
 import { backOffMs } from '../../../../common/model/backOff.ts';
 import { largestFirst } from '../../../../common/model/gang.ts';
 import type { JobFault } from '../../../../common/model/job.ts';
@@ -33,6 +46,7 @@ const KEPT_MS = 660_000;
 const CHECK_MS = { stopping: 5_000, overdue: 30_000 };
 
 interface Facts extends Pick<GuestGangFacts, 'members' | 'budgets' | 'leadsSinceMs' | 'nowMs'> {
+  /** The gang's members and minimums; undefined if the PodSet is no gang. */
   readonly gang: GuestGangPlan | undefined;
   readonly record: StuckRecord | undefined;
 }
@@ -40,7 +54,7 @@ interface Facts extends Pick<GuestGangFacts, 'members' | 'budgets' | 'leadsSince
 export interface StuckPlan {
   /** The next `status.stuck`. */
   readonly record?: StuckRecord;
-  /** The member that the gang lacks, and what follows from that. */
+  /** The stuck member, and what will happen to the gang. */
   readonly warning?: JobFault & { readonly pod: GuestPod };
   /** Set at the time-out: the record that begins the stop, if all these Pods can be evicted. */
   readonly due?: { readonly record: StuckRecord; readonly pods: readonly GuestPod[] };
@@ -56,20 +70,33 @@ export interface StuckPlan {
  * Guarantees: no member is evicted before the status records the stop, so a new leader completes it.
  */
 export function decideStuckGang(facts: Facts): StuckPlan {
-  const { record, gang, members } = facts;
+  const { record, gang: plan, members } = facts;
   if (record?.stoppedAt) return decideStop(facts, record, parseTime(record.stoppedAt));
   if (members.staying.length === 0)
     return record?.retryAt ? decideBackOff(facts, record, record.retryAt) : {};
-  if (gang?.gang === undefined) return {};
-  const { stuck = [], sound = [] } = Object.groupBy(members.staying, (pod) =>
-    isStuck(pod) ? 'stuck' : 'sound',
-  );
-  const lacking = stuck.length === 0 ? 0 : countLacking(gang, sound);
-  const needed = lacking > 0 && stuck.find((pod) => countLacking(gang, [...sound, pod]) < lacking);
-  return needed ? decideTimeout(facts, needed) : decideRecovery(facts);
+  if (plan?.gang === undefined) return {};
+  const stuckMember = findNeededStuckMember(plan, members.staying);
+  return stuckMember ? decideTimeout(facts, stuckMember) : decideRecovery(facts);
 }
 
-/** A member works while its largest container runs, even if a sidecar fails. */
+/** Returns a stuck member without which the gang is below its minimum. */
+function findNeededStuckMember(
+  plan: GuestGangPlan,
+  staying: readonly GuestPod[],
+): GuestPod | undefined {
+  const { stuck = [], sound = [] } = Object.groupBy(staying, (pod) =>
+    isStuck(pod) ? 'stuck' : 'sound',
+  );
+  if (stuck.length === 0) return undefined;
+  const lacking = countLacking(plan, sound);
+  if (lacking <= 0) return undefined;
+  return stuck.find((pod) => countLacking(plan, [...sound, pod]) < lacking);
+}
+
+/**
+ * True if a container waits with an error. A member is not stuck while its largest container runs,
+ * so a failing sidecar does not count.
+ */
 function isStuck(pod: GuestPod): boolean {
   if (waitingErrorOf(pod) === undefined) return false;
   const sizes = pod.spec.containers
@@ -81,7 +108,10 @@ function isStuck(pod: GuestPod): boolean {
   );
 }
 
-const timeoutOf = ({ gang }: Facts): number => gang?.head.guest.gang?.timeoutMs ?? TIMEOUT_MS;
+function timeoutOf({ gang: plan }: Facts): number {
+  const settings = plan?.head.guest.gang;
+  return settings?.timeoutMs ?? TIMEOUT_MS;
+}
 
 const serves = (pod: GuestPod): boolean =>
   readySince(pod) !== undefined && (isReplica(pod) || inGangService(pod)?.takesRequests === true);
@@ -94,6 +124,7 @@ function whyExempt(staying: readonly GuestPod[]): string | undefined {
     : 'it started before Mezzo was upgraded or admitted its Pods';
 }
 
+/** Warns about the stuck `pod` until the time-out has passed, and then asks for the stop. */
 function decideTimeout(facts: Facts, pod: GuestPod): StuckPlan {
   const { members, record: old, nowMs } = facts;
   const { staying } = members;
@@ -103,6 +134,7 @@ function decideTimeout(facts: Facts, pod: GuestPod): StuckPlan {
   const exemption = whyExempt(staying);
   if (exemption !== undefined)
     return { warning: warn(`the gang is not evicted, because ${exemption}`) };
+  // The time-out of an earlier run does not carry over: it starts no sooner than these members did.
   const startMs = staying.reduce((ms, { guest }) => Math.min(ms, guest.admittedAtMs ?? ms), nowMs);
   const since = isoTime(Math.max(timeOf(old?.since) ?? nowMs, startMs));
   const record = { message, timeouts: old?.timeouts ?? 0, since };
@@ -113,7 +145,8 @@ function decideTimeout(facts: Facts, pod: GuestPod): StuckPlan {
       wakeAtMs: dueMs,
       warning: warn(`the gang is evicted unless it runs by ${isoTime(dueMs)}`),
     };
-  const [pods, wakeAtMs] = [staying.filter(hasNode), nowMs + CHECK_MS.overdue];
+  const pods = staying.filter(hasNode);
+  const wakeAtMs = nowMs + CHECK_MS.overdue;
   if (!mayEvictAll(pods, facts.budgets()))
     return {
       record,
@@ -133,30 +166,35 @@ function decideTimeout(facts: Facts, pod: GuestPod): StuckPlan {
   };
 }
 
-/** The time-out ends after some time without an error. Earlier ones count until the gang is ready too. */
+/**
+ * A crash loop pauses now and then, so the running time-out (`since`) is dropped only after some
+ * time without an error. The count of `timeouts` is dropped once enough members are ready, too.
+ */
 function decideRecovery(facts: Facts): StuckPlan {
-  const { record, gang, members, nowMs } = facts;
-  if (record === undefined || gang === undefined) return {};
+  const { record, gang: plan, members, nowMs } = facts;
+  if (record === undefined || plan === undefined) return {};
   const { message, timeouts, since, clearSince = isoTime(nowMs) } = record;
   const kept = { message, timeouts, clearSince };
   const wakeAtMs = parseTime(clearSince) + Math.min(RECOVERY_MS, timeoutOf(facts));
   if (nowMs < wakeAtMs) return { record: { ...kept, ...(since && { since }) }, wakeAtMs };
   const ready = members.staying.filter((pod) => readySince(pod) !== undefined);
-  return timeouts > 0 && countLacking(gang, ready) > 0 ? { record: kept } : {};
+  return timeouts > 0 && countLacking(plan, ready) > 0 ? { record: kept } : {};
 }
 
-/** The back-off begins when the last member has ended. A gang whose stop fails may fill up again. */
+/** Evicts the members, and begins the back-off when the last one has ended. */
 function decideStop(facts: Facts, record: StuckRecord, stoppedMs: number): StuckPlan {
   const { members, leadsSinceMs, nowMs } = facts;
   const { staying, leaving } = members;
   const { message, timeouts } = record;
   if (staying.length === 0 && leaving.every((pod) => isStuckTerminating(pod, nowMs)))
     return decideBackOff(facts, record, isoTime(nowMs + backOffMs(GANG_BACK_OFF, timeouts)));
-  const lastMs = leaving.reduce(
+  const lastProgressMs = leaving.reduce(
     (ms, pod) => Math.max(ms, killRequestedMs(pod) ?? 0),
     Math.max(stoppedMs, leadsSinceMs),
   );
-  if (staying.length > 0 && nowMs >= lastMs + STOPPING_MS)
+  // The evictions have made no progress for a while, so the stop is given up. The gang may replace
+  // the members that it has lost, and is judged anew with only its count of time-outs.
+  if (staying.length > 0 && nowMs >= lastProgressMs + STOPPING_MS)
     return decideStuckGang({ ...facts, record: { message, timeouts } });
   return {
     record,
@@ -169,7 +207,11 @@ function decideStop(facts: Facts, record: StuckRecord, stoppedMs: number): Stuck
   };
 }
 
-/** An owner that is corrected or submitted again replaces its waiting Pods, which ends the back-off. */
+/**
+ * Keeps new members waiting until `dueAt`. An owner that is corrected or submitted again replaces
+ * its waiting Pods. The record names one of them as `waitingUid`, and its deletion ends the
+ * back-off early.
+ */
 function decideBackOff(
   { members: { gated }, nowMs }: Facts,
   old: StuckRecord,
@@ -188,6 +230,7 @@ function decideBackOff(
       },
       wakeAtMs: retryAtMs,
     };
+  // The back-off is over. The record stays for its count of time-outs, until the next try begins.
   if (gated.length > 0) return { record };
   return nowMs < retryAtMs + KEPT_MS ? { record, wakeAtMs: retryAtMs + KEPT_MS } : {};
 }

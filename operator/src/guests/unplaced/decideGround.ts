@@ -1,3 +1,8 @@
+// A gated Pod can wait for something that only other programs provide, such as a new kind of node,
+// and they act only on Pods without a gate. Mezzo then admits the Pod without choosing a node. This
+// file decides whether a Pod has such a reason, called its *ground*. A Pod has none if
+// kube-scheduler could bind it to room that Mezzo hands out by shares, or keeps for others.
+
 import { isInfrastructure } from '../../../../common/model/guest.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, lazy, memoize } from '../../../../common/model/memo.ts';
@@ -41,7 +46,7 @@ export interface Candidate {
   readonly task: PendingTask;
 }
 
-/** Why a Pod is admitted without a node. None is a share, a quota or held room. */
+/** The reasons to admit a Pod without a node. None of them is a share, a quota or held room. */
 export const GROUNDS = {
   noNode: 'no node has its size, labels or taints',
   uncounted: 'no node lists one of its resources, which an extender of kube-scheduler may provide',
@@ -68,14 +73,16 @@ interface Facts {
   ) => ReadonlyMap<string, readonly Pod[]>;
 }
 
-/** Where kube-scheduler could bind a Pod, whatever Mezzo keeps there. It is empty without a ground. */
+/** The ground of a Pod if Mezzo kept no room for others. It is empty if the Pod has no ground. */
 interface Search {
   readonly kind?: Ground['kind'];
+  /** The nodes to which kube-scheduler could bind the Pod. */
   readonly choices?: readonly Site[];
+  /** Whether the Pod fits on such a node without touching the `kept` room. */
   readonly fitsBeside?: (site: Site, kept: Resources) => boolean;
 }
 
-/** The Jobs of a backlog differ only in their labels, and share one search. */
+/** Pods that differ only in their labels, as those of similar Jobs do, share one search. */
 function searchKeyOf({ pod, task: { group } }: Candidate): string {
   const { role, service, resources, devices, constraints, placement } = group;
   const terms = [pod.spec.priority, pod.spec.preemptionPolicy, !controllerOf(pod)];
@@ -93,7 +100,7 @@ function searchKeyOf({ pod, task: { group } }: Candidate): string {
 export const requestsOf = (pods: readonly Pod[]): Resources =>
   sumOf(pods.map((pod) => podRequests(pod)));
 
-/** Decides whether a Pod waits for something that Mezzo does not govern. It serves one round. */
+/** Finds the grounds of the Pods in one round of admissions. */
 export class Grounds {
   readonly #facts: Facts;
   /** The Pods that this round has admitted, on the nodes where they are expected. */
@@ -108,18 +115,22 @@ export class Grounds {
   of(candidate: Candidate): Ground | undefined {
     const found = entryOf(this.#found, searchKeyOf(candidate), () => this.#search(candidate));
     const { kind, choices = [], fitsBeside } = found;
-    // kube-scheduler may choose any of them.
-    const isOpen = choices.every((site) => fitsBeside?.(site, site.keptFrom(candidate.task.group)));
-    return kind && isOpen ? { kind, site: choices[0] } : undefined;
+    // kube-scheduler may choose any of these nodes, so the Pod must leave the kept room on each.
+    const leavesKeptRoom = choices.every((site) =>
+      fitsBeside?.(site, site.keptFrom(candidate.task.group)),
+    );
+    return kind && leavesKeptRoom ? { kind, site: choices[0] } : undefined;
   }
 
   #search({ pod, task: { group } }: Candidate): Search {
     const { sites, cluster, preemptibleBy } = this.#facts;
+    // 1. `size` is the request without the extended resources that no node lists.
     const asked = subtract(group.resources, group.devices ?? {});
     const isCounted = ([name]: readonly [string, number]): boolean =>
       !name.includes('/') || sites.some(({ capacity }) => name in capacity);
     const size = Object.fromEntries(Object.entries(asked).filter(isCounted));
     if (!sites.some((site) => suits(site, pod, size))) return { kind: 'noNode' };
+    // 2. The Pod may use a node that is not ready only if no ready node could ever take it.
     const rules = lazy(() => this.#rulesFor(group));
     const unready = sites.filter((site) => site.allowsUnready(group) && fits(size, site.capacity));
     const needsUnready =
@@ -132,23 +143,30 @@ export class Grounds {
       this.#hasRoom(site, size, { gone, kept: {} }) &&
       (site.allows(group) || (needsUnready && unready.includes(site))) &&
       passesWithout(rules(), site, gone);
+    // 3. The Pods that kube-scheduler may preempt for this one, by node.
     const lower = preemptibleBy(pod, (name) => {
       const node = cluster.node(name);
       return node !== undefined && mayUse(pod, node);
     });
     const lowerOn = ({ node }: Site) => lower.get(node.name) ?? [];
-    // Why Mezzo cannot give the Pod even free room.
-    const unusable = needsUnready ? 'notReady' : equal(size, asked) ? undefined : 'uncounted';
-    if (lower.size === 0 && !unusable) return {};
-    const full = sites.filter((site) => lower.has(site.node.name) && fitsOn(site, lowerOn(site)));
-    const free = full.length > 0 || unusable ? sites.filter((site) => fitsOn(site, [])) : [];
+    /** Set if Mezzo could not place the Pod even in free room. */
+    let obstacle: 'notReady' | 'uncounted' | undefined;
+    if (needsUnready) obstacle = 'notReady';
+    else if (!equal(size, asked)) obstacle = 'uncounted';
+    if (lower.size === 0 && !obstacle) return {};
+    // 4. kube-scheduler takes free room if there is any, and preempts otherwise.
+    const byPreemption = sites.filter(
+      (site) => lower.has(site.node.name) && fitsOn(site, lowerOn(site)),
+    );
+    const free =
+      byPreemption.length > 0 || obstacle ? sites.filter((site) => fitsOn(site, [])) : [];
+    const hasFreeRoom = free.length > 0;
     // Mezzo itself decides who gets free room.
-    if (free.length > 0 && !unusable) return {};
-    const choices = free.length > 0 ? free : full;
+    if (hasFreeRoom && !obstacle) return {};
+    const choices = hasFreeRoom ? free : byPreemption;
     const fitsBeside = (site: Site, kept: Resources): boolean =>
-      this.#hasRoom(site, size, { gone: choices === free ? [] : lowerOn(site), kept });
-    const kind = unusable ?? 'lowerPods';
-    return choices.length === 0 ? {} : { kind, choices, fitsBeside };
+      this.#hasRoom(site, size, { gone: hasFreeRoom ? [] : lowerOn(site), kept });
+    return choices.length === 0 ? {} : { kind: obstacle ?? 'lowerPods', choices, fitsBeside };
   }
 
   /** Counts an admitted Pod in the following decisions. */
@@ -158,7 +176,7 @@ export class Grounds {
     this.#found.clear();
   }
 
-  /** Whether another role waits for the node, so that a toleration would pass the queue. */
+  /** Whether another role waits for the node. A toleration must not let the Pod pass that role. */
   #hasRival({ node }: Site, { role }: TaskGroup): boolean {
     return this.#facts
       .waiting()
@@ -199,8 +217,9 @@ function mayUse(pod: GuestPod, node: SeenNode): boolean {
 }
 
 /**
- * Whether the Pod could run on the node if that were healthy, and had only the DaemonSets that the
- * Pod cannot preempt. To fit it in place of the others, kube-scheduler would empty the node.
+ * Whether the Pod could run on the node if that were healthy, and had only the infrastructure Pods,
+ * such as those of DaemonSets, that the Pod cannot preempt. A Pod that fits only by preempting the
+ * others must not count as too large: without its gate, kube-scheduler would empty the node for it.
  */
 function suits({ node, capacity, pods }: Site, pod: GuestPod, size: Resources): boolean {
   // A Pod that is being deleted would count a second time beside its replacement.

@@ -1,5 +1,7 @@
-// Decides how long a Pod waits before it is admitted without a node, in which order such Pods are
-// admitted, and how many for each role.
+// Some gated Pods have a reason (a *ground*) to be admitted without a node, such as that no node is
+// large enough, so that an autoscaler must see them. Once admitted, such a Pod is *unplaced* until
+// it is bound. This file decides how long these Pods wait first, in which order they are admitted,
+// and how many for each role.
 
 import { entryOf } from '../../../../common/model/memo.ts';
 import { RoleOrder } from '../../placement/roleOrder.ts';
@@ -15,7 +17,9 @@ export const PATIENCE_MS = {
   notReady: 10_000,
   noNode: 10_000,
 };
-/** Where nodes are sure to come, placeholders get time to ask in the order of pools and shares. */
+/**
+ * Placeholder Pods ask for nodes in the order of pools and shares, so they get time to go first.
+ */
 export const PATIENCE_WITH_PLACEHOLDERS_MS = { ...PATIENCE_MS, noNode: 300_000 };
 /** Unplaced Pods get a new node before all gated ones, so a role may have only so many. */
 const MAX_UNPLACED = 10;
@@ -29,7 +33,7 @@ function needKeyOf(pod: GuestPod): string {
 }
 
 interface Facts {
-  /** The gated Pods of each task group, in the order of the queue. */
+  /** One line for each task group: its gated Pods, in the order of the queue. */
   readonly lines: readonly (readonly Candidate[])[];
   readonly unplaced: readonly GuestPod[];
   readonly grounds: Grounds;
@@ -38,6 +42,7 @@ interface Facts {
    * Returns the Pod as it is after its admission, if its limits allow that beside the earlier ones.
    */
   readonly withinLimits: (candidate: Candidate) => GuestPod | undefined;
+  /** True if placeholder Pods ask an autoscaler for nodes. */
   readonly canGrow: boolean;
   readonly nowMs: number;
 }
@@ -49,25 +54,27 @@ export interface GuestToAdmit {
 }
 
 /**
- * Yields the admissions of one round, for the role with the lowest share first.
- * Assumes: the caller promises the quota of each admission before it takes the next.
+ * Yields the admissions of one round, for the role with the lowest share first. A line ends at its
+ * first Pod that is refused.
+ * Assumes: the caller reserves the quota of each admission before it takes the next.
  */
 export function* decideGuestsToAdmit(facts: Facts): Generator<GuestToAdmit> {
   const { unplaced, grounds, order, nowMs } = facts;
   const patienceMs = facts.canGrow ? PATIENCE_WITH_PLACEHOLDERS_MS : PATIENCE_MS;
-  const refusedSets = new Set(unplaced.map((pod) => needsOf(pod).group.jobKey));
+  const setsWithUnplaced = new Set(unplaced.map((pod) => needsOf(pod).group.jobKey));
   // The room that an earlier admission will take is known once kube-scheduler has tried that Pod.
   const isRoomKnown = unplaced.every(isUnschedulable);
   const needsByRole = new Map<string, string[]>();
-  const needsBeside = ({ guest }: GuestPod) => entryOf(needsByRole, guest.role, () => []);
-  for (const pod of unplaced) needsBeside(pod).push(needKeyOf(pod));
-  const hasPlace = (pod: GuestPod): boolean =>
-    needsBeside(pod).length < MAX_UNPLACED && !needsBeside(pod).includes(needKeyOf(pod));
+  const needsOfRole = ({ guest }: GuestPod) => entryOf(needsByRole, guest.role, () => []);
+  for (const pod of unplaced) needsOfRole(pod).push(needKeyOf(pod));
+  // One unplaced Pod is enough to show an autoscaler what the role needs.
+  const roleMayAdd = (pod: GuestPod): boolean =>
+    needsOfRole(pod).length < MAX_UNPLACED && !needsOfRole(pod).includes(needKeyOf(pod));
   const dueGround = ({ pod, task }: Candidate): Ground | undefined => {
-    const ground = refusedSets.has(task.group.jobKey) ? undefined : grounds.of({ pod, task });
+    const ground = setsWithUnplaced.has(task.group.jobKey) ? undefined : grounds.of({ pod, task });
     if (!ground || nowMs - task.sinceMs < patienceMs[ground.kind]) return undefined;
     if (ground.site && !isRoomKnown) return undefined;
-    return ground.kind === 'lowerPods' || hasPlace(pod) ? ground : undefined;
+    return ground.kind === 'lowerPods' || roleMayAdd(pod) ? ground : undefined;
   };
   const headOf = ([head]: readonly Candidate[]) => head as Candidate;
   const byShare = (left: readonly Candidate[], right: readonly Candidate[]): number =>
@@ -80,7 +87,7 @@ export function* decideGuestsToAdmit(facts: Facts): Generator<GuestToAdmit> {
     if (!ground || !admitted) continue;
     yield { pod: head.pod, admitted, ground };
     count += 1;
-    needsBeside(head.pod).push(needKeyOf(head.pod));
+    needsOfRole(head.pod).push(needKeyOf(head.pod));
     if (ground.site) grounds.assume(head, ground.site);
     order().charge(head.task.group.role, head.task.group.resources);
     if (rest.length > 0) lines.unshift(rest);

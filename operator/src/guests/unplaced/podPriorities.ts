@@ -8,16 +8,25 @@ import { chargedTaskOf } from '../../tasks/taskView.ts';
 import type { GuestPod } from '../rules/members.ts';
 import { givesWay } from '../rules/needs.ts';
 
-/** Stands in place of a role for the Pods that kube-scheduler may preempt for no guest. */
-const NO_ROLE = '';
+/**
+ * Counts in place of a role the tasks that kube-scheduler must not preempt even for their own role.
+ */
+const UNPREEMPTIBLE = '';
 const NONE: ReadonlyMap<string, readonly Pod[]> = new Map();
 
-/** Follows the Kubernetes priorities of the bound Pods, to foresee whom kube-scheduler would preempt. */
+/**
+ * Follows the Kubernetes priorities of the bound Pods, to foresee whom kube-scheduler would
+ * preempt. Mezzo leaves a guest to kube-scheduler's preemption only if that would hit *expendable*
+ * Pods, and no task of another role.
+ */
 export class PodPriorities {
   readonly #ownNamespace: string;
-  /** The Pods that give way, and the Pods that no role pays for. */
+  /**
+   * By priority and uid: pause Pods and others that give way, infrastructure, and the Pods that no
+   * role pays for.
+   */
   readonly #expendable = new Map<number, Map<string, Pod>>();
-  /** The number of tasks on each node, by priority and role. */
+  /** The number of all other tasks, by priority, role and node. */
   readonly #tasks = new Map<number, Map<string, Map<string, number>>>();
 
   constructor(pods: World['pods'], ownNamespace: string) {
@@ -29,16 +38,20 @@ export class PodPriorities {
   }
 
   /**
-   * Returns the expendable Pods below a guest, by node. kube-scheduler takes the lowest priority
-   * first, so they must also rank below every task on the nodes that the guest may use, except the
-   * preemptible ones of its role. A Pod that a node or the cluster needs must rank below those too.
+   * Returns the expendable Pods that kube-scheduler would preempt for a guest, by node. It takes the
+   * lowest priority first. So a Pod is returned only if it ranks below the guest, and below every task
+   * on the nodes that the guest may use. The preemptible tasks of the guest's own role are ignored in
+   * that, unless the Pod is infrastructure, such as that of a DaemonSet.
+   *
+   * Example: the guest has priority 100, and a task of another role has 0. A pause Pod of -10 is
+   * returned. A Pod of 50 is not, because kube-scheduler could take the task instead.
    */
   readonly preemptibleBy = (
     { spec, guest }: GuestPod,
     mayUse: (node: string) => boolean,
   ): ReadonlyMap<string, readonly Pod[]> => {
     if (spec.preemptionPolicy === 'Never') return NONE;
-    const lowest = (exceptRole?: string): number => {
+    const lowestPriority = (exceptRole?: string): number => {
       const below = [...this.#tasks].filter(
         ([priority, roles]) =>
           priority < (spec.priority ?? 0) &&
@@ -46,11 +59,12 @@ export class PodPriorities {
       );
       return Math.min(spec.priority ?? 0, ...below.map(([priority]) => priority));
     };
-    const [ofOthers, ofAll] = [lowest(guest.role), lowest()];
+    const lowestOfOthers = lowestPriority(guest.role);
+    const lowestOfAll = lowestPriority();
     return Map.groupBy(
       [...this.#expendable].flatMap(([priority, pods]) =>
-        priority < ofOthers
-          ? [...pods.values()].filter((pod) => priority < ofAll || !isInfrastructure(pod))
+        priority < lowestOfOthers
+          ? [...pods.values()].filter((pod) => priority < lowestOfAll || !isInfrastructure(pod))
           : [],
       ),
       (pod) => pod.spec.nodeName ?? '',
@@ -64,10 +78,11 @@ export class PodPriorities {
   #count(pod: Pod, by: 1 | -1): void {
     const { namespace, uid = '' } = pod.metadata;
     if (!hasNode(pod) || hasEnded(pod)) return;
-    const [task, priority] = [chargedTaskOf(pod), pod.spec.priority ?? 0];
+    const task = chargedTaskOf(pod);
+    const priority = pod.spec.priority ?? 0;
     if (task !== undefined && !givesWay(pod) && !isInfrastructure(pod)) {
       const isPreemptible = task.tier !== 'production' && pod.guest?.isEvictable !== false;
-      const role = isPreemptible ? task.role : NO_ROLE;
+      const role = isPreemptible ? task.role : UNPREEMPTIBLE;
       const roles = entryOf(this.#tasks, priority, () => new Map<string, Map<string, number>>());
       const nodes = entryOf(roles, role, () => new Map<string, number>());
       addCount(nodes, pod.spec.nodeName ?? '', by);

@@ -51,8 +51,10 @@ interface Options extends GuestTools {
 const ROUND_MS = 1_000;
 
 /**
- * Admits a Pod without a node if it waits for something that Mezzo does not govern. Then
- * kube-scheduler, autoscalers and its owner act as they would without Mezzo.
+ * Admits a gated Pod without a node if it waits for something that Mezzo does not govern, such as a
+ * kind of node that does not exist yet. Then kube-scheduler, autoscalers and its owner act as they
+ * would without Mezzo. Once a second, it gathers the waiting Pods and the nodes. `Grounds` says
+ * which Pods have such a reason, and `decideGuestsToAdmit` chooses among them.
  * design/managed-pods.md has the reasons.
  */
 export class UnplacedController implements Controller {
@@ -80,13 +82,14 @@ export class UnplacedController implements Controller {
       clock.nowMs() - sinceMs >= ROUND_MS && !group.takesOnlyFreeRoom;
     const due = scheduler.front().filter(isDue);
     unplaced.considered = new Set(due.map(({ gatedUid }) => gatedUid));
-    const lines = this.#lines(due);
+    const lines = this.#candidatesByGroup(due);
     if (lines.length === 0) return [];
     const { preemptibleBy } = unplaced.priorities;
     const sites = gatherSites(this.#options);
     const waiting = lazy(() => [...new Set(scheduler.front().map(({ group }) => group))]);
     const grounds = new Grounds({ sites, cluster: allocation.cluster(), preemptibleBy, waiting });
-    // The Pods behind the front of a backlog have a ground only if the front has.
+    // Of many similar workloads (a backlog), the scheduler's `front` has only the first. The others
+    // are read only if that one has a reason to be admitted.
     const heads = lines.flatMap(([head]) =>
       head && scheduler.backlogs.of(head.task.group.jobKey) && grounds.of(head) ? head.task : [],
     );
@@ -94,7 +97,7 @@ export class UnplacedController implements Controller {
       .among(heads)
       .flatMap((backlog) => tasksBehind(backlog, ADMITTED_PER_ROUND).filter(isDue));
     return decideGuestsToAdmit({
-      lines: [...lines, ...this.#lines(behind)],
+      lines: [...lines, ...this.#candidatesByGroup(behind)],
       unplaced: unplaced.list(),
       grounds,
       order: lazy(() => new RoleOrder(allocation.shareTree(), allocation.shareTree().total)),
@@ -105,7 +108,7 @@ export class UnplacedController implements Controller {
   }
 
   /** Returns the gated Pods that have no room yet, by task group. Gangs and borrowers need their gates. */
-  #lines(due: readonly PendingTask[]): readonly Candidate[][] {
+  #candidatesByGroup(due: readonly PendingTask[]): readonly Candidate[][] {
     const { world, holds } = this.#options;
     const held = lazy(() => new Set(holds.list().filter(servesInstance).map(holdKey)));
     const candidates = due.flatMap((task) => {
@@ -120,14 +123,20 @@ export class UnplacedController implements Controller {
     return [...Map.groupBy(candidates, ({ task }) => task.group).values()];
   }
 
+  /**
+   * Returns the Pod as it is after its admission, pinned to the pools that have quota for it;
+   * undefined if none has.
+   */
   #withinLimits({ pod, task: { group, instance } }: Candidate): GuestPod | undefined {
     const { consumption, clock } = this.#options;
     const { use, ledger } = consumption();
-    // It must leave the promises to the other Pods of its PodSet too.
+    // The Pod may use the quota that is reserved for itself. Without a `jobKey`, it must leave what
+    // is reserved for the other Pods of its PodSet.
     const limits = { use, ledger: afterStart(ledger, group, instance) };
     const task = { ...taskViewOf(pod), jobKey: undefined };
-    // The promise names no pool, and a production Pod could not be taken back from one with a limit.
-    const unbound = group.tier === 'production' ? unbounded(task.resources) : {};
+    // Mezzo could not evict a production Pod that is bound above the limit of a pool. So for such a
+    // Pod, every pool with a limit on its resources counts as full.
+    const unbound = group.tier === 'production' ? hugeAmountsOf(task.resources) : {};
     const hasQuota = (pool: string): boolean => fitsLimits(limits, task, { pool, unbound });
     const recorded = asAdmittedGuest(pod, { instance, group, unplaced: true }, clock.nowMs());
     return pinUnplaced(this.#options, recorded, group, hasQuota) as GuestPod | undefined;
@@ -152,7 +161,7 @@ export class UnplacedController implements Controller {
   }
 }
 
-const unbounded = (resources: Resources): Resources =>
+const hugeAmountsOf = (resources: Resources): Resources =>
   Object.fromEntries(Object.keys(resources).map((name) => [name, 2 ** 52]));
 
 /** Such a kubelet still starts some Pods, for example the one that sets up the node's network. */
@@ -161,12 +170,13 @@ const reportsNotReady = ({ spec }: Node): boolean =>
     ({ key, effect }) => key === 'node.kubernetes.io/not-ready' && effect === 'NoSchedule',
   ) === true;
 
-/** Returns a site for each node. The Pods and the ledger of a node are read only when needed. */
+/** Returns each node as `Grounds` needs it. The Pods and the ledger of a node are read only when needed. */
 function gatherSites({ world, allocation, inMaintenance }: Options): readonly Site[] {
   const isOpen = gatherOpenNodes(world, inMaintenance);
   const records = lazy(() => allocation.records());
   return world.nodes.list().map((node) => {
-    const [name, capacity] = [agentId(node.metadata.name), nodeCapacity(node)];
+    const name = agentId(node.metadata.name);
+    const capacity = nodeCapacity(node);
     const allowsUnready = (group: TaskGroup): boolean =>
       reportsNotReady(node) &&
       allowsNode(world, group, node) &&

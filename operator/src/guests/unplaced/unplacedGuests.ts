@@ -22,13 +22,15 @@ import { PodPriorities } from './podPriorities.ts';
 const SCHEDULER_PATIENCE_MS = 45_000;
 
 /**
- * The guests that were admitted without a node, and have none yet. Their quota is promised to them.
+ * Lists the guests that were admitted without a node, for kube-scheduler or an autoscaler to find
+ * one, and that have none yet. They count in no role's use, so this class reserves (*promises*)
+ * their quota.
  */
 export class UnplacedGuests {
   readonly priorities: PodPriorities;
   /** The Pods of DaemonSets, which never wait for room in Mezzo's queue. */
   readonly daemons: DaemonQuota;
-  /** The uids of the waiting Pods that the last round has considered. */
+  /** The uids of the gated Pods that `UnplacedController` has considered in its last round. */
   considered: ReadonlySet<string | undefined> = new Set();
   readonly #world: Pick<World, 'pods' | 'pools'>;
   readonly #admitting = new Set<GuestPod>();
@@ -53,8 +55,10 @@ export class UnplacedGuests {
     );
     return ({ group, gatedUid, podName: name }) => {
       if (gatedUid === undefined || group.gang) return false;
+      // kube-scheduler is working on another Pod of the same PodSet.
       if (sets.has(group.jobKey)) return true;
       if (this.considered.has(gatedUid)) return false;
+      // The next round may admit the Pod, if there are Pods that kube-scheduler could preempt for it.
       const pod = this.#world.pods.get({ namespace: parseJobKey(group.jobKey).namespace, name });
       return this.priorities.hasExpendableBelow(pod?.spec.priority);
     };
