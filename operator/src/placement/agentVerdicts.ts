@@ -19,7 +19,7 @@ import type { Simulation } from './simulation.ts';
 export interface Verdict extends Shortage {
   readonly host: AgentHost;
   readonly veto: Veto;
-  /** The number of checks that the agent passes, or -1 if the job does not select it. */
+  /** The number of checks that the agent passes, or `NOT_SELECTED`. */
   readonly passed: number;
   /**
    * The general reason for the rejection, such as `Insufficient`. Set only if the field `veto`
@@ -30,10 +30,14 @@ export interface Verdict extends Shortage {
   readonly lacks?: Resources | undefined;
 }
 
+/** An agent that the job itself rules out is further from fitting than one that passes no check. */
+const NOT_SELECTED = -1;
+
 interface VerdictScope {
   readonly hosts: readonly AgentHost[];
   /** True if a limit of the whole cluster refuses the task on all agents. */
   readonly isAtLimit: boolean;
+  /** The keys are the pools whose limit refuses the task on all their agents. */
   readonly poolLimits: ReadonlyMap<string, unknown>;
 }
 
@@ -58,6 +62,7 @@ export function verdictsOn(
       continue;
     }
     if (veto === undefined) {
+      // The task fits on the agent, so only a quota can refuse it.
       const quota = isAtLimit ? undefined : quotaVetoOn(host);
       if (quota !== undefined)
         verdicts.push({
@@ -70,20 +75,22 @@ export function verdictsOn(
     }
     if (check?.name !== 'Resources' || occupancy === undefined) {
       const excluded = whyNotSelected(host, context);
-      if (excluded) verdicts.push({ host, passed: -1, veto: excluded });
+      if (excluded) verdicts.push({ host, passed: NOT_SELECTED, veto: excluded });
       else verdicts.push({ host, passed, veto, lacks: check?.lacks?.(host, group) });
       continue;
     }
-    // Repeat the check with the job's held room (`own`) counted as free, so that the veto names a
-    // resource that is really missing. If the check now passes, keep the first veto. In that case,
-    // the room is held for another instance, or the instance waits for something else.
+    // The agent lacks resources. Repeat the check with the job's held room (`own`) counted as free,
+    // so that the veto names a resource that is really missing. If the check now passes, keep the
+    // first veto: the room is held for another instance, or the instance waits for something else.
     const { own } = occupancy.heldOn(host.agent, group.jobKey);
-    const widened = isEmpty(own) ? host : { ...host, resources: add(host.resources, own) };
-    const rest = widened === host ? veto : check.veto(widened, context);
-    const lacks = rest && check.lacks?.(widened, group);
+    const withOwn = isEmpty(own) ? host : { ...host, resources: add(host.resources, own) };
+    const vetoWithOwn = withOwn === host ? veto : check.veto(withOwn, context);
+    const lacks = vetoWithOwn && check.lacks?.(withOwn, group);
+    const generalVeto = vetoWithOwn ?? veto;
+    // A shortage may have a more precise veto, which then replaces the general one.
     const shortage = shortageOn(host, group, occupancy);
-    const verdict = { host, passed, lacks, veto: rest ?? veto, ...shortage };
-    verdicts.push(shortage?.veto ? { ...verdict, check: rest ?? veto } : verdict);
+    const verdict = { host, passed, lacks, veto: generalVeto, ...shortage };
+    verdicts.push(shortage?.veto ? { ...verdict, check: generalVeto } : verdict);
   }
   return withSmallPools(verdicts, poolsTooSmall(simulation.hosts, group));
 }
@@ -105,7 +112,7 @@ function quotaVetoes({ quota }: Simulation, group: TaskGroup) {
   };
 }
 
-/** Returns what a reader needs to know beside a quota's veto on one agent. */
+/** Returns the further causes that explain a quota's veto on one agent to the user. */
 function quotaDetails(
   simulation: Simulation,
   group: TaskGroup,
@@ -154,7 +161,7 @@ function poolsTooSmall(
   );
 }
 
-/** More free room would not help in a pool that is too small, so no agent there is the nearest. */
+/** Replaces each shortage in a pool that is too small by `PoolTooSmall`: free room would not help. */
 const withSmallPools = (verdicts: readonly Verdict[], tooSmall: ReadonlySet<string>) =>
   verdicts.map((verdict): Verdict => {
     const { host, passed, lacks, veto, check = veto } = verdict;

@@ -5,8 +5,12 @@ import type { Allocation, AllocatorAgent } from '../allocator/types.ts';
 import type { ExistingTask } from './simulation.ts';
 
 /**
- * Returns the task with the `reserved` amount whose end frees no quota beside `others`. A Pod records
- * the reserved room that it got at its start, and the Reservation may since have shrunk or ended.
+ * Corrects a task's `reserved` amount, so that a simulation frees the right quota when it removes the
+ * task. A role pays for a Reservation in full, so only the unreserved part of a task frees quota. A
+ * Pod records the reserved room that it got at its start, but the Reservation may have shrunk since.
+ *
+ * Example: a task of 4 CPUs started in a Reservation that now has 1 CPU. Its end frees 3 CPUs of
+ * quota, so `reserved` is 1 CPU. `others` returns the agent's other tasks, which share the Reservation.
  */
 export function chargedNow(
   task: ExistingTask,

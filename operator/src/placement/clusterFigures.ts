@@ -28,6 +28,7 @@ export interface ClusterFigures {
   readonly attributesOf: (agent: AgentId) => AllocatorAgent['attributes'];
 }
 
+/** A snapshot may carry running `sums`. Without them, the figures are added up from its allocations. */
 export const clusterFigures = memoizeInKey((snapshot: AllocatorSnapshot): ClusterFigures => {
   const byId = agentsById(snapshot.agents);
   return {
@@ -62,12 +63,15 @@ function ledgerFor(snapshot: AllocatorSnapshot, promises: Promises, holds: reado
   return quotaLedgerOf({ roles: snapshot.roles, holds, factsOf }, promises);
 }
 
-/** Returns the ledger of promised quota. It is read once per snapshot. */
+/**
+ * Returns the quota that is promised to work which has not started: to holds, to other coming starts,
+ * and to the rollbacks of updates. It is read once per snapshot.
+ */
 export const quotaLedgerAt = memoize(({ snapshot, promises = NO_PROMISES }: GatheredSnapshot) =>
   ledgerFor(snapshot, promises, holdsIn(snapshot)),
 );
 
-/** Returns the ledger for a model that starts the instances of the holds itself. */
+/** Leaves out the promises to holds. It is for a model that has placed their tasks, and so counts them. */
 export function ledgerWithoutHolds(gathered: GatheredSnapshot): QuotaLedger {
   const { snapshot, promises = NO_PROMISES } = gathered;
   const starts = quotaLedgerAt(gathered).filter(({ kind }) => kind === 'start');

@@ -23,7 +23,11 @@ export function mainDeviceOf(size: Resources): string | undefined {
 
 const devicesOf = memoize((size: Resources) => Object.keys(size).filter(isDevice).sort());
 
-/** Input: `TaskSums.deviceSizes`. */
+/**
+ * Returns the most common sizes of the running tasks with devices. Placement prefers the nodes on
+ * which a new task leaves the most devices usable for tasks of these sizes.
+ * Input: for each size, the number of its tasks and the sum of their resources.
+ */
 export function decideCommonSizes(bySize: Tallies): readonly CommonSize[] {
   const sizes = [...bySize.keys()].sort().map((key): CommonSize => {
     const { tasks, allocated } = bySize.of(key);

@@ -33,9 +33,9 @@ export interface AgentCount {
   readonly heldBack: readonly HeldBack[];
   /** The only cause worth naming, if the task is larger than every agent. */
   readonly tooLarge?: WaitCause | undefined;
-  /** The result of `exceedsAllowedAgents`. */
+  /** True if the task is too large for all agents that its rules allow. */
   readonly exceedsAllowed: boolean;
-  /** The result of `usablePools`. */
+  /** The pools in which the task could ever run. Empty if no Quota names a pool. */
   readonly usablePools: readonly string[];
 }
 
@@ -60,7 +60,7 @@ interface Row {
 /** The maximum number of rejection reasons among the causes. */
 const MAX_CAUSE_ROWS = 4;
 const MAX_HELD_BACK_ROWS = 16;
-/** The status allows no longer name of a check, and names of extended resources can be longer. */
+/** The status limits the length of a check's name, and the name of an extended resource can exceed it. */
 const MAX_CHECK_LENGTH = 64;
 
 /** Evaluates every agent. The result refers to no part of the simulation, so it can be stored. */
@@ -70,6 +70,7 @@ export function countAgents(simulation: Simulation, group: TaskGroup): AgentCoun
   const poolLimits = poolLimitCauses(simulation, group, pools);
   const own = ownHost(simulation, group);
   const hosts = own ? [own] : simulation.hosts;
+  // Only an agent that refuses the task has a verdict.
   const verdicts = verdictsOn(simulation, group, { hosts, isAtLimit, poolLimits });
   const causes = own ? causesOnOwnAgent(verdicts) : causesOnAgents(simulation, group, verdicts);
   const heldBack = rowsOf(byVeto(verdicts).flatMap(byCheck), MAX_HELD_BACK_ROWS).map(heldBackOf);
@@ -111,9 +112,11 @@ function lackedDevices({ lacks }: Verdict): number {
   return sum;
 }
 
+/** Adds up the missing CPU, in thousandths, and memory, in MiB. So one core counts about as 1 GiB. */
 const distanceOf = ({ lacks }: Verdict): number =>
   (lacks?.['cpus'] ?? 0) + (lacks?.['mem'] ?? 0) / 2 ** 20;
 
+/** The agent that lacks fewer devices comes nearer to fitting. CPU and memory break a tie. */
 const isNearer = (left: Verdict, right: Verdict): boolean =>
   (lackedDevices(left) - lackedDevices(right) || distanceOf(left) - distanceOf(right)) < 0;
 

@@ -12,7 +12,7 @@ export const reportIntervalMs = (agents: number): number => Math.max(10_000, 12 
 
 /** Explains why the instances of a workload are pending. `describeWait` words its causes. */
 export interface PendingReport extends Pick<AgentCount, 'fits' | 'causes' | 'heldBack'> {
-  /** True if the report needs no refresh, because the workload is asked for another when it changes. */
+  /** True if the report needs no periodic refresh: the workload is notified when its causes change. */
   readonly isLasting?: boolean | undefined;
 }
 
@@ -44,8 +44,8 @@ export function decidePendingReport(
 }
 
 /**
- * Makes a report of a count of the agents, which may be some seconds old. The limits and the missing
- * pools are read from `present`.
+ * Turns a count of the agents into a report. The count is costly, and may be some seconds old. So the
+ * limits and the missing pools are read anew from `present`.
  */
 export function completeReport(
   count: AgentCount,

@@ -1,3 +1,11 @@
+// kube-scheduler may bind a Pod to another node than the one that Mezzo chose. A *pin* is a list of
+// requirements on node labels, which Mezzo adds to the Pod's node affinity to keep it in *safe* pools:
+// those that its rules and quotas allow. No label names a node's pool, so the pin must be built from
+// the selectors of the Pool objects.
+//
+// A node belongs to the first Pool object that selects it, or else to the default pool. An object
+// with `byLabel` stands for one pool for each value of that label, named like `gpu/a100`.
+
 import { equalJson } from '../../../common/model/hash.ts';
 import { DEFAULT_POOL, type Pool } from '../../../common/model/pools.ts';
 import { comparePaths } from '../../../common/model/rolePaths.ts';
@@ -16,7 +24,7 @@ export interface PinInput {
   /** The labels of a node that the pin must allow. Its pool is safe. */
   readonly labels: Pool['selector'];
   readonly isSafe: (pool: string) => boolean;
-  /** The pools that a Quota or a rule names. `isSafe` has one answer for all others. */
+  /** The pools that a Quota or a rule names. `isSafe` gives the same answer for all other pools. */
   readonly named: readonly string[];
 }
 
@@ -41,6 +49,7 @@ export function decidePin(input: PinInput): Pin {
     ...input.named,
     ...objects.map(({ metadata }) => metadata.name),
   ]);
+  // Leave out the pools that can have no node.
   const known = [...names]
     .flatMap((name) => poolNamed(objects, name) ?? [])
     .filter(
@@ -50,18 +59,16 @@ export function decidePin(input: PinInput): Pin {
     );
   const facts = { ...input, known };
   const safe = known.filter(({ name }) => isSafe(name));
-  return (
-    (isSafe(DEFAULT_POOL.name) ? pinTo(facts, [DEFAULT_POOL]) : undefined) ??
-    pinTo(facts, siblingsOf(own, safe)) ??
-    (pinTo(facts, [own]) as Pin)
-  );
+  const outsideUnsafe = isSafe(DEFAULT_POOL.name) ? pinTo(facts, [DEFAULT_POOL]) : undefined;
+  return outsideUnsafe ?? pinTo(facts, siblingsOf(own, safe)) ?? (pinTo(facts, [own]) as Pin);
 }
 
 interface Facts extends PinInput {
+  /** The node's pool, the named pools, and the pools that have the name of a Pool object. */
   readonly known: readonly Pool[];
 }
 
-/** Returns the most pools whose selectors differ from that of `own` in the value of one label. */
+/** Returns the largest set of pools whose selectors differ from that of `own` only in one label's value. */
 function siblingsOf(own: Pool, pools: readonly Pool[]): readonly Pool[] {
   return Object.entries(own.selector)
     .map(([key, value]) =>
@@ -72,10 +79,15 @@ function siblingsOf(own: Pool, pools: readonly Pool[]): readonly Pool[] {
     .reduce((most, siblings) => (siblings.length > most.length ? siblings : most), [own]);
 }
 
+/** True if the object defines the pool, as the object `gpu` defines `gpu/a100`. */
 const isOf = ({ name }: Pool, { metadata }: PoolObject): boolean =>
   name.split('/')[0] === metadata.name;
 
-/** Requires the labels of the pools, and excludes the unsafe pools that could take such a node first. */
+/**
+ * Returns a pin that requires the labels of `pools`. An earlier Pool object could take a node with
+ * these labels into an unsafe pool, so the pin excludes such nodes. Returns undefined if that would
+ * exclude the given node too.
+ */
 function pinTo(facts: Facts, pools: readonly Pool[]): Pin | undefined {
   const pin: Pin = Object.keys(pools[0]?.selector ?? {}).map((key) => ({
     key,
@@ -84,7 +96,9 @@ function pinTo(facts: Facts, pools: readonly Pool[]): Pin | undefined {
   }));
   const objects = inPrecedence(facts.objects).filter(({ spec }) => canHaveNodes(spec.selector));
   const last = objects.findLastIndex((object) => pools.some((pool) => isOf(pool, object)));
-  for (const object of last < 0 ? objects : objects.slice(0, last + 1)) {
+  // The default pool has no object, and comes after all objects.
+  const couldTakeNodes = last < 0 ? objects : objects.slice(0, last + 1);
+  for (const object of couldTakeNodes) {
     if (isHarmless(facts, object, pin)) continue;
     const exclusion = exclusionsOf(facts, object).find((requirement) =>
       matchesNode([{ matchExpressions: [requirement] }], { name: '', labels: facts.labels }),
@@ -95,23 +109,29 @@ function pinTo(facts: Facts, pools: readonly Pool[]): Pin | undefined {
   return pin;
 }
 
-/** True if the Pool has no unsafe node that the pin still allows. */
+/** Returns a name that stands for all pools of an object with `byLabel` that nothing names. */
+const unnamedPoolOf = ({ metadata }: PoolObject): string => `${metadata.name}/`;
+
+/** True if the pin allows no node that the object would put into an unsafe pool. */
 function isHarmless({ isSafe, known }: Facts, object: PoolObject, pin: Pin): boolean {
   const { name } = object.metadata;
   const { selector = {}, byLabel } = object.spec;
-  const required = (label: string) =>
+  const requiredValues = (label: string) =>
     pin.find(({ key, operator }) => key === label && operator === 'In')?.values;
-  if (Object.entries(selector).some(([key, value]) => required(key)?.includes(value) === false))
-    return true;
+  const isExcluded = Object.entries(selector).some(
+    ([key, value]) => requiredValues(key)?.includes(value) === false,
+  );
+  if (isExcluded) return true;
   if (byLabel === undefined) return isSafe(name);
   if (byLabel in selector) return isSafe(`${name}/${selector[byLabel]}`);
+  const values = requiredValues(byLabel);
+  if (values !== undefined) return values.every((value) => isSafe(`${name}/${value}`));
   return (
-    required(byLabel)?.every((value) => isSafe(`${name}/${value}`)) ??
-    (isSafe(`${name}/`) && known.every((pool) => !isOf(pool, object) || isSafe(pool.name)))
+    isSafe(unnamedPoolOf(object)) && known.every((pool) => !isOf(pool, object) || isSafe(pool.name))
   );
 }
 
-/** Lists requirements each of which excludes all unsafe nodes of a Pool. */
+/** Lists alternative requirements. Each one alone excludes all nodes of the object's unsafe pools. */
 function exclusionsOf({ isSafe, known }: Facts, object: PoolObject): Pin {
   const { selector = {}, byLabel: key } = object.spec;
   const bySelector: Pin = Object.entries(selector).map(([label, value]) => ({
@@ -120,13 +140,14 @@ function exclusionsOf({ isSafe, known }: Facts, object: PoolObject): Pin {
     values: [value],
   }));
   if (key === undefined) return bySelector;
-  const areUnnamedSafe = isSafe(`${object.metadata.name}/`);
-  const values = known
+  const areUnnamedSafe = isSafe(unnamedPoolOf(object));
+  const exceptions = known
     .filter((pool) => isOf(pool, object) && isSafe(pool.name) !== areUnnamedSafe)
     .flatMap((pool) => pool.selector[key] ?? []);
-  if (areUnnamedSafe) return [{ key, operator: 'NotIn', values }, ...bySelector];
+  if (areUnnamedSafe) return [{ key, operator: 'NotIn', values: exceptions }, ...bySelector];
+  // The node must be in one of the safe exceptions, or else the object must not select it.
   return [
-    { key, operator: 'In', values },
+    { key, operator: 'In', values: exceptions },
     ...bySelector,
     { key, operator: 'DoesNotExist' },
     { key, operator: 'In', values: [''] },

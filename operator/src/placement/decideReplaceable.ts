@@ -1,3 +1,6 @@
+// An update must not stop an old task unless its successor will have room and quota. This file tries
+// the replacements in a `Simulation`, a model of the cluster whose `undo` reverts the last step.
+
 import { describeWait } from '../../../common/explain/waits/describeWait.ts';
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
@@ -26,7 +29,7 @@ export interface ReplaceableInput<Task extends ExistingTask> {
   readonly leaving: readonly Task[];
   /** Tasks to treat as already stopped. They get no successor, so their room counts as free. */
   readonly dropped?: readonly Task[] | undefined;
-  /** The instances whose victims have ended. If set, nothing more is preempted. */
+  /** Set if the update has preempted already: the instances whose victims have ended. */
   readonly served?: ReadonlySet<number>;
   /** The number of instances whose old task has ended and whose successor still needs room. */
   readonly owed: number;
@@ -71,32 +74,70 @@ export interface UnplacedSuccessor {
 export function decideReplaceable<Task extends ExistingTask>(
   simulation: Simulation,
   group: TaskGroup,
-  { candidates, count, leaving, dropped = [], owed, groupOf, served }: ReplaceableInput<Task>,
+  input: ReplaceableInput<Task>,
 ): Replaceable<Task> {
-  const agents = new Map<Task, AgentId>();
-  const successorOf = (old: Task): TaskGroup => groupOf?.(old) ?? group;
-  const unplaced = () =>
+  const { candidates, count, dropped = [] } = input;
+  const update = simulateUpdate(simulation, group, input);
+  const unplacedBeside = (chosen: ReadonlyMap<Task, AgentId>) =>
     candidates
-      .filter((old) => !agents.has(old))
-      .slice(0, count - agents.size)
-      .map((old) => ({ group: successorOf(old), replaced: old.resources, replacedOn: old.agent }));
+      .filter((old) => !chosen.has(old))
+      .slice(0, count - chosen.size)
+      .map((old) => ({
+        group: update.successorOf(old),
+        replaced: old.resources,
+        replacedOn: old.agent,
+      }));
   if (exceedsAllowedAgents(simulation, group))
     return {
       tasks: [],
       held: describeWait(decidePendingReport(simulation, group).causes),
-      unplaced: unplaced(),
+      unplaced: unplacedBeside(new Map()),
     };
+  for (const task of dropped) simulation.remove(update.charged(task));
+  const { isQuotaOwed } = placeEarlierSuccessors(update, input);
+  const { agents, held } = chooseCandidates(update, input, isQuotaOwed);
+  const found = { tasks: [...agents.keys()], agents };
+  if (agents.size >= count || held === undefined) return found;
+  return { ...found, held, unplaced: unplacedBeside(agents) };
+}
+
+/** What the steps of `decideReplaceable` share. */
+interface SimulatedUpdate<Task> {
+  readonly simulation: Simulation;
+  readonly group: TaskGroup;
+  readonly successorOf: (old: Task) => TaskGroup;
+  /** Returns the task with the part of it that Reservations cover now. */
+  readonly charged: (task: Task) => ExistingTask;
+  /** Places the successor of `old`, or of a task that has ended. Returns its agent, if it fits. */
+  readonly placeSuccessor: (old?: Task) => AgentId | undefined;
+}
+
+function simulateUpdate<Task extends ExistingTask>(
+  simulation: Simulation,
+  group: TaskGroup,
+  { groupOf, served }: ReplaceableInput<Task>,
+): SimulatedUpdate<Task> {
   const hasEvicted = served !== undefined || simulation.isAfterEvictions;
-  const placer = (needs: TaskGroup) => successorPlacer(simulation, needs, hasEvicted);
-  const placeAny = placer(group);
+  const commonPlacer = successorPlacer(simulation, group, hasEvicted);
   const charged = memoize((task: Task) => {
     const host = simulation.hostOn(task.agent);
     return host ? chargedNow(task, host.agent) : task;
   });
-  const placeSuccessor = (old: Task): AgentId | undefined =>
-    (groupOf === undefined ? placeAny : placer(groupOf(old)))(charged(old));
+  const placeSuccessor = (old?: Task): AgentId | undefined => {
+    if (old === undefined) return commonPlacer();
+    const placer = groupOf ? successorPlacer(simulation, groupOf(old), hasEvicted) : commonPlacer;
+    return placer(charged(old));
+  };
+  const successorOf = (old: Task): TaskGroup => groupOf?.(old) ?? group;
+  return { simulation, group, successorOf, charged, placeSuccessor };
+}
+
+/** Step 1. `isQuotaOwed` is true if the successor of an ended task gets neither room nor quota. */
+function placeEarlierSuccessors<Task extends ExistingTask>(
+  { simulation, group, successorOf, charged, placeSuccessor }: SimulatedUpdate<Task>,
+  { leaving, owed }: ReplaceableInput<Task>,
+): { readonly isQuotaOwed: boolean } {
   const poolsOf = memoize((successor: TaskGroup) => usablePools(simulation, successor));
-  for (const task of dropped) simulation.remove(charged(task));
   for (const old of leaving) {
     simulation.remove(charged(old));
     if (placeSuccessor(old) !== undefined) continue;
@@ -105,24 +146,35 @@ export function decideReplaceable<Task extends ExistingTask>(
     simulation.setQuotaAside(successor, poolsOf(successor), charged(old));
   }
   let isQuotaOwed = false;
-  for (let successor = 0; successor < owed; successor++)
-    if (placeAny() === undefined && !simulation.setQuotaAside(group, poolsOf(group)))
-      isQuotaOwed = true;
+  for (let successor = 0; successor < owed; successor++) {
+    if (placeSuccessor() !== undefined) continue;
+    const hasQuota = simulation.setQuotaAside(group, poolsOf(group));
+    if (!hasQuota) isQuotaOwed = true;
+  }
+  return { isQuotaOwed };
+}
+
+/**
+ * Step 2. `held` says why a candidate was passed over, preferably one on an open agent. An agent is
+ * closed if it would refuse the successor anyway, for example because it is cordoned. Stopping an old
+ * task there frees no usable room, so its explanation would overstate the shortage.
+ */
+function chooseCandidates<Task extends ExistingTask>(
+  { simulation, group, successorOf, charged, placeSuccessor }: SimulatedUpdate<Task>,
+  { candidates, count }: ReplaceableInput<Task>,
+  isQuotaOwed: boolean,
+) {
+  const agents = new Map<Task, AgentId>();
   const reasons: { onOpenAgent?: string; onClosedAgent?: string } = {};
   for (const old of candidates) {
     if (agents.size >= count) break;
     simulation.remove(charged(old));
     const agent = placeSuccessor(old);
-    const takesQuota =
+    const takesMoreQuota =
       group.role !== old.role ||
       !fits(group.resources, old.resources) ||
-      leftPool(simulation, old, agent);
-    if (agent !== undefined && isQuotaOwed && takesQuota) {
-      reasons.onOpenAgent ??= QUOTA_IS_OWED;
-      simulation.undo();
-      simulation.undo();
-    } else if (agent !== undefined) agents.set(old, agent);
-    else {
+      changesPool(simulation, old, agent);
+    if (agent === undefined) {
       if (reasons.onOpenAgent === undefined) {
         const successor = successorOf(old);
         const place = isOpenTo(simulation, old.agent, successor) ? 'onOpenAgent' : 'onClosedAgent';
@@ -132,16 +184,14 @@ export function decideReplaceable<Task extends ExistingTask>(
         });
       }
       simulation.undo();
-    }
+    } else if (isQuotaOwed && takesMoreQuota) {
+      reasons.onOpenAgent ??= QUOTA_IS_OWED;
+      // Take back the successor, and then the removal of the old task.
+      simulation.undo();
+      simulation.undo();
+    } else agents.set(old, agent);
   }
-  // Prefer an explanation from an open agent. An agent is closed if it would refuse the successor
-  // anyway, for example because it is cordoned. Stopping an old task there frees no usable room, so
-  // an explanation from a closed agent would overstate the shortage.
-  const held = reasons.onOpenAgent ?? reasons.onClosedAgent;
-  const found = { tasks: [...agents.keys()], agents };
-  return agents.size >= count || held === undefined
-    ? found
-    : { ...found, held, unplaced: unplaced() };
+  return { agents, held: reasons.onOpenAgent ?? reasons.onClosedAgent };
 }
 
 /**
@@ -191,29 +241,35 @@ function successorPlacer(simulation: Simulation, group: TaskGroup, hasEvicted: b
       if (failedCheck(host, context) !== undefined) return false;
       const veto = quotaVeto(simulation.quota, requestOn(host, successor));
       isRefusedByPool ||= veto?.pool !== undefined;
+      // The search that chose the victims has already checked the guarantees.
       return veto === undefined || (hasEvicted && veto.code === 'HeldForGuarantee');
     };
     const own = old && simulation.hostOn(old.agent);
     // Some placement rules depend on where other tasks or Pods run. With such a rule, removing an
     // old task can make any agent eligible. So search all agents even if `isFull` is true.
     const maySearch = !isFull || hasMaxPerValue || context.rules?.dependOnPods === true;
-    const host = own && accepts(own) ? own : maySearch ? hosts().find(accepts) : undefined;
+    let host = own && accepts(own) ? own : undefined;
+    if (host === undefined && maySearch) host = hosts().find(accepts);
     isFull =
       host === undefined &&
       !isRefusedByPool &&
       quotaVeto(simulation.quota, successor) === undefined;
     if (host !== undefined) simulation.place(group, host);
-    // No successor waits for the end of a task that leaves its pool, so its quota there stays used.
-    if (old && leftPool(simulation, old, host?.agent.id)) simulation.keepInPool(old);
+    // A successor in another pool may start while the old task still runs. So the old task's quota
+    // in its own pool is not free for the next successor.
+    if (old && changesPool(simulation, old, host?.agent.id)) simulation.keepInPool(old);
     return host?.agent.id;
   };
 }
 
-/** Returns the pool of an old task if its successor on `agent` is charged in another pool. */
-function leftPool({ quota }: Simulation, old: ExistingTask, agent: AgentId | undefined) {
-  if (quota === undefined || agent === undefined) return undefined;
-  const pool = poolAt(quota, old);
-  return pool === poolAt(quota, { agent }) ? undefined : pool;
+/** True if a successor on `agent` is charged in another pool than the old task. */
+function changesPool(
+  { quota }: Simulation,
+  old: ExistingTask,
+  agent: AgentId | undefined,
+): boolean {
+  if (quota === undefined || agent === undefined) return false;
+  return poolAt(quota, old) !== poolAt(quota, { agent });
 }
 
 function inOrderOfPools(

@@ -16,7 +16,8 @@ export function decideStarts(
 ): readonly AgentId[] {
   const group = pending[0]?.group;
   if (group === undefined) return [];
-  const [context, checks] = [simulation.contextOf(group), checksReading('resources', 'agent')];
+  const context = simulation.contextOf(group);
+  const checks = checksReading('resources', 'agent');
   const hosts = simulation.hosts.filter(
     (host) => host.role === group.role && !failedCheck(host, context, checks),
   );

@@ -10,10 +10,13 @@ import { type CommonSize, mainDeviceOf } from './commonSizes.ts';
 import type { Host } from './fitChecks.ts';
 import { isGpu, type ScarceDevices } from './scarceDevices.ts';
 
-/** The weight of a task that needs a whole agent. It may come although none runs now. */
+/** A task that needs all devices of an agent may come although none runs now. It has this weight. */
 const WHOLE_AGENT_WEIGHT = 0.1;
 
-/** Lower is better, and the first number decides. The first two are 0 on a host without devices. */
+/**
+ * The numbers are compared in order, and lower is better. `lost` and `left` are 0 on a host without
+ * devices. The caller may append the rank of the host's topology domain.
+ */
 export type DeviceFit = readonly [lost: number, left: number, ...domainRank: number[]];
 
 /**
@@ -26,7 +29,8 @@ export type DeviceFit = readonly [lost: number, left: number, ...domainRank: num
  */
 export function deviceFit(host: Host, group: TaskGroup, sizes: readonly CommonSize[]): DeviceFit {
   const free = host.resources;
-  let [lost, tasks] = [0, 0];
+  let lost = 0;
+  let tasks = 0;
   for (const size of sizes) {
     if (free[size.device] === undefined) continue;
     const fewer = countFitting(size, free) - countFitting(size, free, group.resources);
@@ -35,7 +39,8 @@ export function deviceFit(host: Host, group: TaskGroup, sizes: readonly CommonSi
   }
   const left = devicesLeft(host, group);
   const broken = breaksWholeAgent(host, group) ? left : 0;
-  return [lost / (tasks || 1) + WHOLE_AGENT_WEIGHT * broken, left];
+  const averageLost = tasks === 0 ? 0 : lost / tasks;
+  return [averageLost + WHOLE_AGENT_WEIGHT * broken, left];
 }
 
 function countFitting({ amounts }: CommonSize, free: Resources, taken = NO_RESOURCES): number {
@@ -59,14 +64,15 @@ export function breaksWholeAgent(host: Host, group: TaskGroup): boolean {
 const namesIn = memoize((scarce: ScarceDevices) => new Set([...scarce.values()].flat()));
 
 /**
- * True for a service that spreads over only two agents, and then packs. A common device, such as a
- * cloud's network interface, is not worth that loss of availability.
+ * True for a service that needs GPUs or other scarce devices. Spreading it over all agents would
+ * leave none whole, so it spreads over only two, and then packs. A common device, such as a cloud's
+ * network interface, is not worth that loss of availability.
  */
 export function isPackedService(group: TaskGroup, scarce: ScarceDevices | undefined): boolean {
-  const isDear = (name: string): boolean =>
+  const isValuable = (name: string): boolean =>
     isDevice(name) &&
     (isGpu(name) ||
       name.startsWith('nvidia.com/mig-') ||
       (scarce !== undefined && namesIn(scarce).has(name)));
-  return group.spread === true && Object.keys(group.resources).some(isDear);
+  return group.spread === true && Object.keys(group.resources).some(isValuable);
 }

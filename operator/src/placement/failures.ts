@@ -4,7 +4,7 @@ type Context = Pick<FitContext, 'group' | 'failures'>;
 
 /**
  * Returns how often the workload has recently failed on the agent. A retry prefers a lower number.
- * A service has unlimited retries, so one crash does not cost it its place.
+ * A service (`group.spread`) has unlimited retries, so a single crash counts as none.
  */
 export function failuresOn({ group, failures }: Context, agent: string): number {
   const count = failures?.get(agent) ?? 0;
@@ -12,8 +12,11 @@ export function failuresOn({ group, failures }: Context, agent: string): number 
 }
 
 /**
- * Like `failuresOn`, for a rank that outweighs spreading. A service that fails on several agents
- * stays spread, or it would pile up on the agent with the fewest failures.
+ * Returns the failures for which the agent itself is to blame. Avoiding them matters more than
+ * spreading. If a service fails on several agents, none is blamed: the service would otherwise pile
+ * up on the agent with the fewest failures.
  */
-export const blameOn = (context: Context, agent: string): number =>
-  context.group.spread === true && context.failures?.size !== 1 ? 0 : failuresOn(context, agent);
+export function blameOn(context: Context, agent: string): number {
+  const mayBlame = context.group.spread !== true || context.failures?.size === 1;
+  return mayBlame ? failuresOn(context, agent) : 0;
+}

@@ -1,3 +1,6 @@
+// Decides whether one more task fits on an agent. `FIT_CHECKS` lists the checks, and `failedCheck`
+// runs them. A check that fails returns a *veto*, the reason for the refusal. Quotas are not checked.
+
 import type { Veto, VetoCode } from '../../../common/model/causes/veto.ts';
 import { closedVeto } from '../../../common/model/causes/veto.ts';
 import { isPausedFor } from '../../../common/model/devicePause.ts';
@@ -35,10 +38,13 @@ export interface Host {
 /** A `Host` that covers all free resources of an agent. */
 export interface AgentHost extends Host {
   readonly agent: AllocatorAgent;
-  /** The part of `resources` that is reserved and has not returned. Only a forecast counts it. */
+  /**
+   * The part of `resources` that belongs to a suspended Reservation which is not in effect again yet.
+   * Only the forecast of a pass counts it as free.
+   */
   readonly withheld?: {
     readonly resources: Resources;
-    /** Returns all that is reserved under a limit. The room returns up to this, even past the limit. */
+    /** Returns all that is reserved under a limit. The role may use this much, even above the limit. */
     readonly reservedIn: (limit: QuotaScope) => Resources;
   };
 }
@@ -164,10 +170,8 @@ function whyClosed(agent: Host['agent'], { placement }: TaskGroup): Veto | undef
   const { unschedulableReason: reason = 'AgentUnschedulable', taints } = agent;
   if (taints === undefined) return reason === POD_LIMIT ? undefined : closedVeto(reason);
   const taint = untolerated(placement?.tolerations ?? [], taints);
-  return (
-    taint &&
-    (reason === 'NodeTainted' ? { code: reason, detail: taintText(taint) } : closedVeto(reason))
-  );
+  if (taint === undefined) return undefined;
+  return reason === 'NodeTainted' ? { code: reason, detail: taintText(taint) } : closedVeto(reason);
 }
 
 /** Returns why a framework is never offered what its task needs on the agent. */
@@ -202,6 +206,7 @@ export function whyNotSelected({ agent }: Host, context: FitContext): Veto | und
     : (whyNotOffered(agent, group) ?? rules?.labelFault(agent.id));
 }
 
+/** Mezzo derives constraints from gangs, pools, volumes and more. The veto names the rule's origin. */
 export function constraintVeto(rule: PlacementConstraint): Veto {
   const { claim, devices, perAgent, operator, attribute } = rule;
   if (rule.ofGang === true)

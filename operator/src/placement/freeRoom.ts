@@ -1,3 +1,7 @@
+// A task may not take free room that another role's guarantee needs. This file adds up the free
+// resources that this check reads. Untainted and tainted agents have separate sums, because not every
+// task can use a tainted agent. An agent's `Backing` says in which sum it counts, if in any.
+
 import type { AgentId } from '../../../common/model/ids.ts';
 import { memoize, memoizeInKey } from '../../../common/model/memo.ts';
 import { add, NO_RESOURCES, type Resources, subtract } from '../../../common/model/resources.ts';
@@ -54,6 +58,7 @@ export function freeRoomIn(
   return { free: free.untainted, tainted, usual: hasUntainted ? 'untainted' : 'tainted' };
 }
 
+/** `excessFor` returns by how much the roles' guarantees exceed the capacity of the untainted agents. */
 const groupsOf = memoize((agents: readonly AllocatorAgent[]) => {
   const hasTainted = agents.some((agent) => isOffered(agent) && !agent.schedulable);
   return {

@@ -1,3 +1,6 @@
+// A gang is a set of Pods that must run together. Its members may differ, such as one launcher and
+// eight workers. The members of one kind form a *part*.
+
 import { type Gang, partMinimumOf } from '../../../common/model/gang.ts';
 import { shortHash, stableJson } from '../../../common/model/hash.ts';
 import { memoize } from '../../../common/model/memo.ts';
@@ -16,7 +19,7 @@ const shapeOf = memoize((pod: Pod) => {
   return shortHash(stableJson([requestsAsked(pod.spec), rules]), 8);
 });
 
-/** Returns the gang as one of its members sees it. */
+/** Returns the gang with `part` set to the part of this member. */
 export const gangOfMember = (gang: Gang, pod: Pod): Gang =>
   gang.parts === undefined ? gang : { ...gang, part: partNameOf(pod) };
 

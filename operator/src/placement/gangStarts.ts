@@ -16,7 +16,8 @@ export interface GangInput {
  *   so two gangs could both start with too few members.
  * - Once a gang has started, further members start like any other task. But if the gang must stay
  *   in one topology domain, members without a hold wait until that domain is known (`isPinned`).
- * - A member of a declared part waits for its planned place, which is close to the other members.
+ * - A gang may declare parts that each need a minimum, such as a launcher and its workers. A member
+ *   of such a gang waits for the hold that is planned for it, which is close to the other members.
  * - A task marked `isExpected` never starts. It stands for a Pod that another controller has not
  *   created yet.
  */
@@ -28,20 +29,26 @@ export function withoutWaitingGangs({
   const members = pending.filter(({ group }) => group.gang !== undefined);
   const usable = Map.groupBy(holds.filter(isUsable), ({ jobKey }) => jobKey);
   const planned = new Set(holds.filter(({ purpose }) => purpose.startsGang).map(holdKey));
-  const mayUseFreeRoom = ({ group, instance }: PendingTask): boolean =>
-    isPinned(group) && !(group.gang?.needsEachPart && planned.has(holdKey({ ...group, instance })));
+  const mayUseFreeRoom = ({ group, instance }: PendingTask): boolean => {
+    if (!isPinned(group)) return false;
+    const awaitsPlannedPlace =
+      group.gang?.needsEachPart && planned.has(holdKey({ ...group, instance }));
+    return !awaitsPlannedPlace;
+  };
   const waiting = new Set<PendingTask>();
   for (const [jobKey, tasks] of Map.groupBy(members, ({ group }) => group.jobKey)) {
     const { group } = tasks[0] as PendingTask;
     const held = new Set(usable.get(jobKey)?.map(({ instance }) => instance));
     const hasBegun = hasStayingTask(group.jobUid);
+    // An elastic member is beyond the minimum of its part, so it does not count for `minCount`.
     const ready = tasks.filter(
       ({ instance, isElastic }) => held.has(instance) && !isElastic,
     ).length;
-    const isCovered = hasBegun || ready >= (group.gang?.minCount ?? 0);
-    for (const task of tasks)
-      if (!(held.has(task.instance) ? isCovered : hasBegun && mayUseFreeRoom(task)))
-        waiting.add(task);
+    const mayUseHolds = hasBegun || ready >= (group.gang?.minCount ?? 0);
+    for (const task of tasks) {
+      const mayStart = held.has(task.instance) ? mayUseHolds : hasBegun && mayUseFreeRoom(task);
+      if (!mayStart) waiting.add(task);
+    }
   }
   return pending.filter((task) => !waiting.has(task) && !task.isExpected);
 }
@@ -56,8 +63,11 @@ export const isPinned = ({ gang, constraints }: TaskGroup): boolean =>
     constraints.some(({ ofGang, attribute }) => ofGang && attribute === gang.topologyKey));
 
 /** Returns a key that is equal for the agents on which the members of a gang may start together. */
-export const gangDomainOf = (
+export function gangDomainOf(
   gang: Omit<NonNullable<TaskGroup['gang']>, 'minCount'> | undefined,
   attributes: Readonly<Record<string, string>> = {},
-): string =>
-  `${gang?.choosesPool && attributes[POOL_ATTRIBUTE]} ${gang?.topologyKey && attributes[gang.topologyKey]}`;
+): string {
+  const pool = gang?.choosesPool ? attributes[POOL_ATTRIBUTE] : undefined;
+  const domain = gang?.topologyKey && attributes[gang.topologyKey];
+  return `${pool} ${domain}`;
+}

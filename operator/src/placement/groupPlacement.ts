@@ -10,6 +10,7 @@ export const groupPlacement = memoize((group: TaskGroup): PodPlacement => {
   const { namespace } = parseJobKey(group.jobKey);
   const placement = group.placement ?? readPlacement({ spec: {} }, namespace);
   const system = group.needsLinux === true ? ({ os: 'linux' } as const) : {};
+  // `offer` marks the tasks of a framework.
   const labels = group.offer ? placement.labels : { ...placement.labels, ...groupLabels(group) };
   return { ...placement, ...system, labels };
 });

@@ -9,19 +9,22 @@ export const poolListOf = ({ guest }: Pod): readonly PlacementConstraint[] =>
   guest?.pools === undefined ? [] : [inPools(guest.pools)];
 
 /**
- * Returns the rules of a guest as its author wrote them: without the pin that its admission added.
+ * Returns the placement rules of a guest as its author wrote them. Admission may have appended a *pin*
+ * to each term of the Pod's node affinity: requirements that keep the Pod in the allowed pools. This
+ * function cuts them off again.
  */
 export function guestRulesOf(pod: Pod): Required<Pick<TaskGroup, 'constraints' | 'placement'>> {
   const constraints = poolListOf(pod);
   const { placement } = seenPodOf(pod);
   const pin = placement.nodeAffinity && admittedAsOf(pod)?.pin;
   if (pin === undefined) return { constraints, placement };
-  const { nodeAffinity: pinned = [], ...others } = placement;
+  const { nodeAffinity: pinned = [], ...withoutAffinity } = placement;
   const nodeAffinity = pinned.map(({ matchExpressions = [], ...fields }) =>
     matchExpressions.length > pin.length
       ? { matchExpressions: matchExpressions.slice(0, -pin.length), ...fields }
       : fields,
   );
   const hasOwnTerms = nodeAffinity.some((term) => Object.keys(term).length > 0);
-  return { constraints, placement: hasOwnTerms ? { ...placement, nodeAffinity } : others };
+  const written = hasOwnTerms ? { ...placement, nodeAffinity } : withoutAffinity;
+  return { constraints, placement: written };
 }

@@ -1,3 +1,6 @@
+// Mezzo promises quota to work that has not started yet: to an instance with a hold, to a successor,
+// or to the rollback of an update. This file says when a waiting task must leave such quota unused.
+
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import { type Hold } from '../capacity/hold.ts';
 import type { QuotaLedger } from '../capacity/quotaLedger.ts';
@@ -9,18 +12,24 @@ interface WaitingTask extends Omit<Rank, 'priority'> {
 }
 
 /**
- * Returns the entries whose quota a task must leave. Of the promises to its own job, it must leave
- * those to other instances: its start would not end them, so the quota would count twice.
- * It may use the promises to a job that it could preempt, unless they are holds.
- * Otherwise preempting that job would not help, as its rollback would get the freed quota.
+ * Returns the promises whose quota the task must not use. The ledger has one entry for each promise
+ * under each limit. Without `instance`, the task may use all promises to its own job.
  */
 export function keptFrom(ledger: QuotaLedger, task: WaitingTask, instance?: number): QuotaLedger {
-  const own = { ...task, priority: task.priority ?? 0 };
-  return ledger.filter(({ jobKey, rank, instance: other }) =>
-    jobKey === task.jobKey
-      ? other !== undefined && (instance ?? other) !== other
-      : rank === undefined || ruleFor(own, rank) === undefined,
-  );
+  const ownRank = { ...task, priority: task.priority ?? 0 };
+  return ledger.filter((promise) => {
+    // A promise to another instance of the job lasts after this task has started, so both need quota.
+    if (promise.jobKey === task.jobKey)
+      return (
+        instance !== undefined && promise.instance !== undefined && promise.instance !== instance
+      );
+    // The promise to a hold has no rank. Only a pass can give its quota to another task.
+    if (promise.rank === undefined) return true;
+    // A task may use the promises to a job that it could preempt. Otherwise evicting that job would
+    // not help, because the freed quota would be promised to the job's rollback.
+    const couldPreempt = ruleFor(ownRank, promise.rank) !== undefined;
+    return !couldPreempt;
+  });
 }
 
 /**

@@ -1,3 +1,6 @@
+// Orders the pending tasks within one role. `nextTurnOf` reads a task's sort keys, and `byTurn`
+// compares them.
+
 import type { RolePath } from '../../../common/model/ids.ts';
 import { type PendingTask, type TaskGroup } from '../../../common/model/job.ts';
 import type { Resources } from '../../../common/model/resources.ts';
@@ -8,7 +11,7 @@ import { byUser, shareOf, type UserShares, type UserStanding } from './userShare
 export interface JobShares {
   /** Returns how many waiting tasks of the group's service are essential. Default: none. */
   readonly lackedBy?: (group: TaskGroup) => number;
-  /** True if the task replaces one of a service that a drain has left without room. */
+  /** True if the task replaces a service's task that a drain has evicted and left without room. */
   readonly isDrained?: ((task: PendingTask) => boolean) | undefined;
   /** The cluster's resources that count towards a share. */
   readonly total: Resources;
@@ -30,7 +33,7 @@ export interface Turn {
   readonly task: PendingTask;
   readonly rank: Rank;
   readonly isDrained: boolean;
-  /** Unset unless the role is fair. It follows `UserShares.charge`. */
+  /** The shares of the task's namespace and user, which grow as tasks start. Only a fair role has them. */
   readonly user?: UserStanding | undefined;
   /** The job's dominant share before the task starts. */
   readonly share: number;

@@ -12,6 +12,8 @@ import { compareDamage } from './preemption/damage.ts';
 import { unusedDevices } from './scarceDevices.ts';
 import type { Simulation } from './simulation.ts';
 
+// `JobPlaces` chooses the best of the hosts on which a task fits. Its comment lists the criteria.
+
 export const ZONE = 'topology.kubernetes.io/zone';
 
 /** These checks run for each task. They skip a host unless it ranks above the best host so far. */
@@ -33,14 +35,15 @@ interface Candidate<H> {
    */
   left: number;
   devices: DeviceFit;
-  /** See `reservedPart`. */
+  /** How much of the task the host's Reservations cover. */
   reserved: number;
   /** True if the agent has refused a task of the job before, which makes it the last choice. */
   readonly hasRefused: boolean;
-  /** See `blameOn` and `failuresOn`. */
+  /** The job's recent failures on the agent, or 0 if a service fails on other agents too. */
   readonly blame: number;
+  /** The same failures, whether or not the job fails on other agents. */
   readonly failures: number;
-  /** The `stepRank` of the agent's pool. */
+  /** The position of the agent's pool in the task's order of pools. Equally good pools share a step. */
   readonly step: number;
   /**
    * `nodePoints` is the score from node affinity and taints. `points` is the total: `nodePoints`
@@ -62,6 +65,7 @@ const bySpread = (left: Counts, right: Counts): number =>
   left.onAgent.instances - right.onAgent.instances ||
   left.inZone.instances - right.inZone.instances;
 
+/** `compareDamage` compares two lists of numbers by their first difference. */
 const byFit = (candidate: Candidate<unknown>, other: Candidate<unknown>): number =>
   compareDamage(candidate.devices, other.devices) || candidate.left - other.left;
 
@@ -81,17 +85,18 @@ function countsBy<Name>(initialCount: (name: Name) => number): (name: Name) => C
  * until one host wins:
  *
  * 1. The agent has not refused a task of the job.
- * 2. The agent's pool is in an earlier `PoolStep`.
+ * 2. The agent's pool is in an earlier step of the task's order of pools.
  * 3. The agent has the higher score from the Pod template's preferences.
- * 4. The job has failed less often on the agent. For a service this may come after 6 (`blameOn`).
+ * 4. The agent is to blame for fewer failures of the job.
  * 5. The agent has fewer kinds of scarce devices that the task does not use.
- * 6. Only if `group.spread` is set: the agent has fewer tasks of the job, or else its zone has
- *    fewer. A service with devices (`isPackedService`) spreads only while it is on one agent.
- * 7. The task's room is held on the agent.
- * 8. Reservations cover more of the task (`reservedPart`).
- * 9. The agent's pool comes first within its step (`byOrder`).
- * 10. The host has the better `DeviceFit`.
- * 11. The host has less room left after the task is placed (best fit), or more if `mustBeJoined`.
+ * 6. Only for a service (`group.spread`): the agent has fewer tasks of the job, or else its zone has
+ *    fewer. A *packed* service, which needs scarce devices, spreads only while it is on one agent.
+ * 7. The job has failed less often on the agent.
+ * 8. The task's room is held on the agent.
+ * 9. Reservations cover more of the task.
+ * 10. The agent's pool comes first within its step.
+ * 11. The host loses fewer usable devices (`DeviceFit`).
+ * 12. The host has less room left after the task is placed (best fit).
  */
 export class JobPlaces<H extends Host> {
   readonly group: TaskGroup;
@@ -187,12 +192,14 @@ export class JobPlaces<H extends Host> {
     if (candidate.blame !== other.blame) return candidate.blame < other.blame;
     if (candidate.unusedDevices !== other.unusedDevices)
       return candidate.unusedDevices < other.unusedDevices;
-    const byHold = Number(other.host.agent.id === held) - Number(candidate.host.agent.id === held);
-    const [pool, otherPool] = [poolOf(candidate.host.agent), poolOf(other.host.agent)];
-    const byPool = pool.name === otherPool.name ? 0 : byOrder(pool, otherPool);
+    const pool = poolOf(candidate.host.agent);
+    const otherPool = poolOf(other.host.agent);
+    // Each of these is negative if `candidate` is better.
     const apart = bySpread(candidate, other) || this.#nearness(candidate) - this.#nearness(other);
-    const byReserved = other.reserved - candidate.reserved;
     const byFailures = candidate.failures - other.failures;
+    const byHold = Number(other.host.agent.id === held) - Number(candidate.host.agent.id === held);
+    const byReserved = other.reserved - candidate.reserved;
+    const byPool = pool.name === otherPool.name ? 0 : byOrder(pool, otherPool);
     return (apart || byFailures || byHold || byReserved || byPool || byFit(candidate, other)) < 0;
   }
 
@@ -201,7 +208,8 @@ export class JobPlaces<H extends Host> {
     if (this.#onlyAgent === undefined) return 0;
     if (this.#onlyAgent === agent.id) return 2;
     const zone = this.#context.attributesOf(this.#onlyAgent)[ZONE];
-    return Number(zone !== undefined && zone === this.#context.attributesOf(agent.id)[ZONE]);
+    const isInZone = zone !== undefined && zone === this.#context.attributesOf(agent.id)[ZONE];
+    return isInZone ? 1 : 0;
   }
 }
 
@@ -220,10 +228,10 @@ export function reservedPart({ reserved = NO_RESOURCES }: Host, { resources }: T
 /**
  * Returns the best-fit score: the CPU and memory that the host has left after one task of the
  * group. Lower is better. One core counts about as much as 4 GiB, the ratio of common machines.
- * The score is negated for a task that others must join.
+ * The score is negated if later Pods must start on the same node, so that the emptiest host wins.
  */
 export function leftOver({ resources }: Host, group: TaskGroup): number {
-  const cpus = amountOf(resources, 'cpus') - amountOf(group.resources, 'cpus');
-  const mem = amountOf(resources, 'mem') - amountOf(group.resources, 'mem');
-  return (cpus * 4 + mem / 2 ** 20) * (mustBeJoined(group) ? -1 : 1);
+  const cpuMillis = amountOf(resources, 'cpus') - amountOf(group.resources, 'cpus');
+  const memMiB = (amountOf(resources, 'mem') - amountOf(group.resources, 'mem')) / 2 ** 20;
+  return (cpuMillis * 4 + memMiB) * (mustBeJoined(group) ? -1 : 1);
 }

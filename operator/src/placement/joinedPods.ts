@@ -6,8 +6,8 @@ import { HOSTNAME_LABEL } from './nodeTerms.ts';
  * True if later Pods must start on the node of the group's task. Such a task takes the node with the
  * most room, because in the smallest gap that fits it, none could follow.
  *
- * Mezzo knows this of a Pod that requires the node of Pods like itself. It cannot know the affinity of
- * Pods that do not exist yet, so Tekton's affinity assistant is recognised by its label.
+ * That is so if the Pod has a required affinity, by hostname, to Pods with its own labels. Mezzo cannot
+ * see the affinity of Pods that do not exist yet, so it recognises Tekton's affinity assistant by label.
  * Source: Tekton, `pkg/reconciler/pipelinerun/affinity_assistant.go`.
  */
 export function mustBeJoined({ placement }: TaskGroup): boolean {

@@ -1,3 +1,7 @@
+// Finds, for a pending report, the quota limits that keep a task from starting. `limitCauses` is the
+// entry point. A limit applies to the whole cluster or to one pool. It is named only if it refuses
+// the task on every agent there.
+
 import type { WaitCause, WaitCauseOf } from '../../../common/model/causes/waitCause.ts';
 import { NO_AGENT } from '../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
@@ -7,7 +11,7 @@ import { amountOf, isEmpty, max } from '../../../common/model/resources.ts';
 import { comparePaths } from '../../../common/model/rolePaths.ts';
 import { poolsWithQuota } from '../allocator/poolRoles.ts';
 import { scopeKey } from '../capacity/limits.ts';
-import { promisedIn, type QuotaLedger } from '../capacity/quotaLedger.ts';
+import { type LedgerEntry, promisedIn, type QuotaLedger } from '../capacity/quotaLedger.ts';
 import { reservedShareOf } from '../capacity/reservedShare.ts';
 import { type AgentHost, NODE_RULES } from './fitChecks.ts';
 import { keptFrom } from './heldQuota.ts';
@@ -111,6 +115,7 @@ function clusterLimitCauses(simulation: Simulation, group: TaskGroup) {
   ];
 }
 
+/** One cause may list several exceeded limits of a role. */
 const countLimits = (causes: readonly WaitCause[]): number =>
   causes.reduce((sum, cause) => sum + ('excesses' in cause ? cause.excesses.length : 1), 0);
 
@@ -129,21 +134,23 @@ function heldForOthers(
     tier: code === 'TierLimit' ? group.tier : undefined,
     pool,
   });
+  // The ledger lists the quota that is promised to tasks which have not started.
   const kept = keptFrom(quota.kept, group).filter(({ kind }) => kind !== 'rollback');
+  // A role's limit counts all held room, even beyond the promise. A tier's limit counts the promise.
+  const countedPart = (entry: LedgerEntry) =>
+    max(entry.promised, code === 'TierLimit' ? {} : entry.held);
   const amountIn = (entries: QuotaLedger) =>
-    amountOf(
-      promisedIn(entries, { key }, (each) =>
-        max(each.promised, code === 'TierLimit' ? {} : each.held),
-      ),
-      resource,
-    );
+    amountOf(promisedIn(entries, { key }, countedPart), resource);
   const held = amountIn(kept);
   if (held === 0) return [];
   const largestHolder = largestHolderOf(kept, group, { amountIn, occupancy });
   return [{ code: 'HeldForOthers', role: limitOf, pool, resource, held, largestHolder }];
 }
 
-/** A report names only work of its own namespace, because its reader may not see any other. */
+/**
+ * Returns the workload for which the most quota is held. Returns undefined if it is in another
+ * namespace, because the reader of the report may have no access there.
+ */
 function largestHolderOf(
   kept: QuotaLedger,
   reader: TaskGroup,

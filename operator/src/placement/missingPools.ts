@@ -25,7 +25,8 @@ function whyMissing(name: string, { objects, withAgents }: KnownPools): WaitCaus
   const live = withAgents.map((pool) => pool.name);
   const correction = correctionOf(name, objects, live);
   if (correction !== undefined) return { code: 'UnknownPool', pool: name, correction };
-  // Every value of a label stands for a pool, so a misspelt value gives a pool without nodes.
+  // A Pool with `byLabel` defines a pool for every value of that label. So a misspelt value names a
+  // pool that exists, but has no nodes.
   const [nearestName] = siblingsOf(name, live);
   return { code: 'PoolWithoutNodes', pool: name, nearestName };
 }

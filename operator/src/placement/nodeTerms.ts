@@ -1,3 +1,6 @@
+// Describes the node that an autoscaler would have to add for a waiting task. Mezzo asks for such a
+// node with a *placeholder*, a pending Pod whose node affinity has the terms from `newNodeTerms`.
+
 import type { PlacementConstraint, TaskGroup } from '../../../common/model/job.ts';
 import type { NodeRequirement, NodeSelectorTerm } from '../../../common/model/podPlacement.ts';
 import { POOL_ATTRIBUTE } from '../../../common/model/pools.ts';
@@ -17,9 +20,10 @@ export const labelFor = (attribute: string): string =>
 const isOnNodeName = ({ key }: NodeRequirement): boolean =>
   key === HOSTNAME_LABEL || key === 'metadata.name';
 
+/** Returns alternative terms. `[]` means that no new node meets the rule, and `[{}]` that any does. */
 function termsOfConstraint(rule: PlacementConstraint): readonly NodeSelectorTerm[] {
   if (rule.perAgent === true) return [];
-  // This attribute is no node label; see `poolTerms`.
+  // A pool is no node label. `poolTerms` adds the selectors of the task's pools.
   if (rule.attribute === POOL_ATTRIBUTE) return [{}];
   const { operator, values } = rule;
   const key = labelFor(rule.attribute);

@@ -4,7 +4,10 @@ import { POOL_ATTRIBUTE, type Pool, poolsToTry } from '../../../common/model/poo
 import { brokenConstraint } from './constraints.ts';
 import { holds } from './podRules/nodeSelector.ts';
 
-/** Pools that a task likes equally: one entry of its own list, or else all pools of one `order`. */
+/**
+ * A task tries its pools in steps, and likes the pools of one step equally. If the task lists its pools,
+ * each entry is a step. Otherwise all pools with the same `order` form one.
+ */
 export type PoolStep = readonly Pool[];
 
 /** Returns a number that is equal within a step, and lower for an earlier step. */
@@ -28,11 +31,16 @@ export const poolSteps = memoizePair(
 export function maySelect(group: TaskGroup, { selector }: Pool): boolean {
   const { nodeSelector = {}, nodeAffinity } = group.placement ?? {};
   const isKnown = (key: string): boolean => Object.hasOwn(selector, key);
-  const hasTerm = nodeAffinity?.some(({ matchExpressions }) =>
-    (matchExpressions ?? []).every((rule) => !isKnown(rule.key) || holds(rule, selector[rule.key])),
-  );
+  // A rule on any other label may be met by some node of the pool.
+  const mayMeetAffinity =
+    nodeAffinity === undefined ||
+    nodeAffinity.some(({ matchExpressions }) =>
+      (matchExpressions ?? []).every(
+        (rule) => !isKnown(rule.key) || holds(rule, selector[rule.key]),
+      ),
+    );
   return (
-    hasTerm !== false &&
+    mayMeetAffinity &&
     mayHave(group, selector) &&
     Object.entries(nodeSelector).every(([key, value]) => !isKnown(key) || selector[key] === value)
   );

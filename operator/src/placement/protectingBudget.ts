@@ -1,3 +1,6 @@
+// Finds the PodDisruptionBudgets of users that could block an eviction. A Pod under such a budget may
+// not borrow another role's guarantee, because reclaim might never get the room back.
+
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { selects } from '../../../common/model/labelSelector.ts';
@@ -17,12 +20,16 @@ const allowsEverything = ({ spec }: DisruptionBudget): boolean =>
  * returns its name. Even `maxUnavailable: 1` can block forever. After one eviction, the budget
  * waits for a replacement Pod. But that Pod cannot start, because reclaim has taken its room.
  */
-export const protectingBudget = (...pod: Parameters<typeof budgetOver>): string | undefined =>
-  budgetOver(...pod)?.metadata.name;
+export const protectingBudget = (
+  sources: Sources,
+  namespace: string,
+  labels?: Pod['metadata']['labels'],
+): string | undefined => budgetOver(sources, namespace, labels)?.metadata.name;
 
 const budgetOver = (sources: Sources, namespace: string, labels: Pod['metadata']['labels'] = {}) =>
   blockingBudgets(sources, namespace).find(({ spec }) => selects(spec?.selector, labels));
 
+/** Returns the budget over the Pod, if that budget needs any healthy Pods. */
 export function budgetOfPod(sources: Sources, { metadata }: Pod): Pod['budget'] {
   const budget = budgetOver(sources, metadata.namespace ?? '', metadata.labels);
   const { desiredHealthy = 0 } = budget?.status ?? {};

@@ -1,8 +1,18 @@
+// `QuotaUse` has what the quota checks read: each role's consumption and the free room, for the whole
+// cluster and for each pool. It never changes. A simulation gets a new one from `withTask` when it
+// places or removes a task.
+
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../common/model/memo.ts';
 import { DEFAULT_POOL, poolOf } from '../../../common/model/pools.ts';
-import { add, NO_RESOURCES, type Resources, subtract } from '../../../common/model/resources.ts';
+import {
+  add,
+  amountOf,
+  NO_RESOURCES,
+  type Resources,
+  subtract,
+} from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { reclaimableOn } from '../allocator/backing.ts';
 import { patched } from '../allocator/patchedMap.ts';
@@ -21,9 +31,9 @@ import { type FreeRoom, freeAfter, freeRoomIn, freeRoomOf } from './freeRoom.ts'
 
 /** The inputs of the quota checks. Only the guarantee check needs the free resources. */
 export interface QuotaUse extends RoleConsumption, Partial<FreeRoom> {
-  /** The quota that is promised. `consumed` has only the part of it that holds keep now. */
+  /** The quota that is promised to coming tasks. `consumed` includes only the room that is held so far. */
   readonly kept: QuotaLedger;
-  /** The key of a workload whose tasks may use its held room, so that it must not count twice. */
+  /** The key of a workload whose tasks may use its holds. The checks do not count both task and hold. */
   readonly holder?: string | undefined;
   /** Only the pools that a Quota names are kept current. Read them with `useIn`. */
   readonly pools?: ReadonlyMap<string, PoolConsumption & Partial<FreeRoom>> | undefined;
@@ -57,6 +67,11 @@ export const unreserved = ({
 }: Pick<ChargedTask, 'resources' | 'reserved'>): Resources =>
   reserved === undefined ? resources : subtract(resources, reserved);
 
+export const usesUnreserved = (
+  { resources, reserved = NO_RESOURCES }: ChargedTask,
+  name: string,
+): boolean => amountOf(resources, name) > amountOf(reserved, name);
+
 /**
  * True if the task may use another role's guaranteed room. A task may do so only if Mezzo can evict
  * it to reclaim the room.
@@ -88,6 +103,7 @@ const poolUsesOf = memoize((snapshot: AllocatorSnapshot) => {
   return { pools: new Map(pools), agents: agentsById(snapshot.agents) };
 });
 
+/** Returns the pool in which a task is charged. */
 export function poolAt({ agents }: QuotaUse, { agent, pool }: Location): string | undefined {
   if (agent === undefined) return pool;
   const known = agents?.get(agent);
@@ -103,7 +119,10 @@ const lendingAll = memoize(
   (use: QuotaUse): QuotaUse => ({ ...use, roles: withoutUnlent(use.roles) }),
 );
 
-/** Returns the use as if no role were `isUnlent`, or undefined if none is. */
+/**
+ * Preemptible tasks may borrow a role's unused guarantee, unless the role `isUnlent`. Returns the use
+ * as if every role lent its guarantee, or undefined if every role does so already.
+ */
 export const ifAllWereLent = (use: QuotaUse | undefined): QuotaUse | undefined =>
   use && withoutUnlent(use.roles) !== use.roles ? lendingAll(use) : undefined;
 
@@ -123,6 +142,11 @@ export function useIn(use: QuotaUse, pool: string | undefined): QuotaUse | undef
     kept: use.kept.filter(({ limit }) => limit.pool === pool),
   }));
 }
+
+/** Returns the promises to the workload `use.holder`. */
+export const promisesToHolder = memoize((use: QuotaUse) =>
+  use.kept.filter(({ jobKey }) => jobKey === use.holder),
+);
 
 /** Changes the sums of the whole cluster, and in the same way those of some pools. */
 function changeSums(
@@ -151,12 +175,14 @@ export function withTask(
   by: 1 | -1,
   pools: readonly (string | undefined)[] = [poolAt(use, task)],
 ): QuotaUse {
-  const isSame = by === -1 || use.kept.length === 0;
-  const kept = isSame ? use.kept : afterStart(use.kept, { ...task, pool: pools[0] });
+  // A task that starts uses up the quota that was promised to it.
+  const usesPromises = by === 1 && use.kept.length > 0;
+  const kept = usesPromises ? afterStart(use.kept, { ...task, pool: pools[0] }) : use.kept;
   return changeSums(use, pools, (scope) => ({
     ...scope,
     kept,
     ...consumptionAfter(scope, task, by),
+    // Tier limits exist only for the whole cluster.
     ...(scope === use && { tierUse: tierUseAfter(use, task, by) }),
     ...freeAfter(scope, task.agent, unreserved(task), by),
   }));
@@ -172,9 +198,11 @@ export const withoutVictim = (use: QuotaUse, victim: ChargedTask): QuotaUse =>
     ...consumptionAfter(scope, victim, -1),
   }));
 
+/** Charges the task's role and its ancestors. `preemptible` is the part that reclaim could take back. */
 function consumptionAfter(use: QuotaUse, task: ChargedTask, by: 1 | -1): PoolConsumption {
   const charge = by === 1 ? add : subtract;
-  const [charged, paths] = [unreserved(task), pathAndAncestors(task.role)];
+  const charged = unreserved(task);
+  const paths = pathAndAncestors(task.role);
   const backing = (task.agent && use.backings?.get(task.agent)) ?? 'untainted';
   const consumed = patched(use.consumed, paths, (sum = {}) => charge(sum, charged));
   if (use.preemptible === undefined || !mayBorrow(task)) return { consumed };
@@ -187,8 +215,9 @@ function consumptionAfter(use: QuotaUse, task: ChargedTask, by: 1 | -1): PoolCon
 function tierUseAfter({ roles, tierUse }: QuotaUse, task: ChargedTask, by: 1 | -1) {
   const held = add(task.resources, task.revocable);
   const paths = pathAndAncestors(task.role).filter((at) => specsByPath(roles).get(at)?.tierLimits);
+  const charge = by === 1 ? add : subtract;
   return patched(tierUse, paths, (tiers = {}) => ({
     ...tiers,
-    [task.tier]: (by === 1 ? add : subtract)(tiers[task.tier] ?? NO_RESOURCES, held),
+    [task.tier]: charge(tiers[task.tier] ?? NO_RESOURCES, held),
   }));
 }

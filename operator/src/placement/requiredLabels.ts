@@ -1,3 +1,7 @@
+// A node's labels decide its pool. To learn which pools a Pod could use even if their nodes do not exist
+// yet, this file derives the label sets of imagined nodes from the Pod's selector and node affinity.
+// A *pin* is a list of requirements that Mezzo adds to that affinity, to keep the Pod in some pools.
+
 import { memoize, memoizePair } from '../../../common/model/memo.ts';
 import type { NodeRequirement } from '../../../common/model/podPlacement.ts';
 import { MAX_POOLS, type Pool } from '../../../common/model/pools.ts';
@@ -9,12 +13,12 @@ import { holds } from './podRules/nodeSelector.ts';
 
 type Labels = Pool['selector'];
 
-/** While its admission is in flight, a Pod has its pin only in the record. */
+/** Returns the terms of the node affinity, with a pin that admission has recorded but may not have applied. */
 const termsOf = (pod: Pod) =>
   pinnedAffinity(pod, admittedAsOf(pod)?.pin ?? []).requiredDuringSchedulingIgnoredDuringExecution
     .nodeSelectorTerms;
 
-/** Each value that is tried is tested against all rules, and a cluster has no more pools than this. */
+/** Limits the work for a Pod that lists very many values. A cluster has no more pools than this. */
 const MAX_TRIED = MAX_POOLS;
 
 /** Returns the labels on which the pool of a node depends. */
@@ -43,27 +47,29 @@ const requiredAmong = memoizePair((keys: ReadonlySet<string>, pod: Pod): readonl
       const allowed = [...Map.groupBy(rules, ({ key }) => key)].flatMap(([key, ofKey]) =>
         keys.has(key) ? allowedValues(ofKey).map((value) => [key, value] as const) : [],
       );
-      const one = Object.fromEntries(allowed);
-      return [one, ...allowed.map(([key, value]) => ({ ...one, [key]: value }))];
+      // Begin with one allowed value for each label, and then vary one label at a time.
+      const base = Object.fromEntries(allowed);
+      return [base, ...allowed.map(([key, value]) => ({ ...base, [key]: value }))];
     })
     .slice(0, 2 * MAX_TRIED)
     .map((labels) => ({ ...labels, ...selected }));
 });
 
 /**
- * Returns the labels of nodes that have only what the Pod requires, as far as the pools read them.
- * Each allowed value is on one of them.
+ * Returns label sets that have only what the Pod requires of the labels that pools read. Each allowed
+ * value appears in a set: `zone In [a, b]` gives `{ zone: a }` and `{ zone: b }`.
  */
 export const requiredLabelsOf = (pod: Pod, objects: readonly PoolObject[]): readonly Labels[] =>
   requiredAmong(poolKeysOf(objects), pod);
 
-/** Returns the labels of nodes, present or not, that have those of `selector` and that the Pod may use. */
+/** Returns the label sets of imagined nodes that match a pool's `selector`, and that the Pod may use. */
 export function labelsWithin(
   pod: Pod,
   objects: readonly PoolObject[],
   selector: Labels,
 ): readonly Labels[] {
-  const [terms, selected] = [termsOf(pod), selectedBy(pod, poolKeysOf(objects))];
+  const terms = termsOf(pod);
+  const selected = selectedBy(pod, poolKeysOf(objects));
   const isAllowed = (labels: Labels): boolean =>
     terms.some(({ matchExpressions: rules = [] }) =>
       rules.every((rule) => !Object.hasOwn(labels, rule.key) || holds(rule, labels[rule.key])),
@@ -82,7 +88,10 @@ export const contradicts = (pod: Pod, pin: Pin): boolean =>
 /** No rule can name this value, because it is not valid for a label. */
 const OTHER_VALUE = '*';
 
-/** Tries a missing label, an unnamed value, each named value and the neighbours of each number. */
+/**
+ * True if some value of one label meets all rules. It tries a missing label, an unnamed value, each
+ * named value, and for `Gt` and `Lt` the neighbours of each number.
+ */
 function canAllHold(rules: readonly NodeRequirement[]): boolean {
   const named = rules.flatMap(({ values }) => values ?? []).slice(0, 4 * MAX_TRIED);
   const neighbours = named

@@ -48,14 +48,14 @@ export class RoleOrder {
   compare(left: RolePath, right: RolePath): number {
     const [first, second] = this.#siblingAncestors(left, right);
     if (first === undefined || second === undefined) return 0;
-    return (
-      Number(second.isBelowGuarantee) - Number(first.isBelowGuarantee) || first.share - second.share
-    );
+    if (first.isBelowGuarantee !== second.isBelowGuarantee) return first.isBelowGuarantee ? -1 : 1;
+    return first.share - second.share;
   }
 
   /** Returns the roles where the two paths split: `eng` and `ops` for `eng/a` and `ops/b`. */
   #siblingAncestors(left: RolePath, right: RolePath): readonly (RankedNode | undefined)[] {
-    const [lefts, rights] = [this.#pathOf(left), this.#pathOf(right)];
+    const lefts = this.#pathOf(left);
+    const rights = this.#pathOf(right);
     const depth = lefts.findIndex((node, at) => node !== rights[at]);
     return depth < 0 ? [] : [lefts[depth], rights[depth]];
   }

@@ -1,3 +1,7 @@
+// Says what agents could run if they had no other tasks, to tell work that must wait from work that can
+// never start. `fitsWhenEmpty` answers for one task on one agent. `roomWhenEmpty` counts how many tasks
+// of a group, such as a gang, many agents could run together.
+
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { selects, selectsAll } from '../../../common/model/labelSelector.ts';
 import type { PodPlacement, SpreadRule } from '../../../common/model/podPlacement.ts';
@@ -38,7 +42,7 @@ export function isAllowedWhenEmpty(
   );
 }
 
-/** A pause makes no agent too small. The check `DevicesPaused` reports it. */
+/** Adds the devices that are paused after a fault. A pause ends, so it makes no agent too small. */
 const withPaused = ({ paused }: AllocatorAgent, total: Resources): Resources =>
   paused ? add(total, paused) : total;
 
@@ -112,7 +116,8 @@ export function roomWhenEmpty(
   const neededLabels = [...placement.spread, ...placement.podAffinity];
   const perAgent = placement.hostPorts.length > 0 ? 1 : enough;
   const rooms: AgentRoom[] = [];
-  let [sum, nextCount] = [0, 1];
+  let sum = 0;
+  let nextCount = 1;
   for (const agent of agents) {
     const { id, attributes } = agent;
     const { labels = attributes, podLimit = enough } = cluster?.node(id) ?? {};
@@ -148,6 +153,7 @@ function counterFor(group: TaskGroup, cluster: SeenCluster | undefined) {
   const placement = groupPlacement(group);
   const selectsItself = (term: PodPlacement['podAffinity'][number]): boolean =>
     termMatchesPod(term, placement, cluster ?? NO_NAMESPACES);
+  // These limits are constants. The limit of a spread rule depends on the other domains.
   const fixed: DomainLimit[] = [
     ...group.constraints
       .filter(({ operator }) => operator === 'MaxPerValue')
@@ -171,6 +177,7 @@ function counterFor(group: TaskGroup, cluster: SeenCluster | undefined) {
     return countWithinLimits(rooms, [...fixed, ...ofSpread]);
   };
   return (rooms: readonly AgentRoom[], isAlone: boolean): number => {
+    // Without an existing Pod to join, tasks with affinity to each other must share one domain.
     const shared = isAlone ? affinity : [];
     if (!isConfined && shared.length === 0) return countInDomain(rooms, isAlone);
     const domains = Map.groupBy(rooms, ({ attributes, labels }) =>

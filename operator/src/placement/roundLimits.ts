@@ -12,7 +12,14 @@ import {
 } from '../capacity/quotaLedger.ts';
 import { keptFrom } from './heldQuota.ts';
 
-/** Applies the launcher's check to the tasks of one round, beside the quota that each must leave. */
+/** Stands for the instance of a promise to a whole job, such as the quota for a rollback. */
+const NO_INSTANCE = -1;
+
+/**
+ * Checks the quota limits for a *round*, in which the scheduler places several tasks and launches them
+ * at the end. A task must fit beside the running tasks, the tasks placed so far, and the *promises*:
+ * quota that the ledger keeps for other waiting tasks. So the launcher will refuse no placed task.
+ */
 export class RoundLimits {
   /** The tasks that the round has placed. They are launched at its end. */
   readonly placed: Charge[] = [];
@@ -20,7 +27,10 @@ export class RoundLimits {
   readonly #ledger: () => QuotaLedger;
   readonly #served: () => ReadonlySet<string>;
   readonly #promised = lazy(
-    () => new Set(this.#ledger().map(({ jobKey, instance = -1 }) => holdKey({ jobKey, instance }))),
+    () =>
+      new Set(
+        this.#ledger().map(({ jobKey, instance = NO_INSTANCE }) => holdKey({ jobKey, instance })),
+      ),
   );
 
   /** `served` are the holds in which a task can start now. */
@@ -42,9 +52,11 @@ export class RoundLimits {
   }
 
   /**
-   * New work leaves all promised quota. A task in its hold has a promise of its own, and two such
-   * tasks must not block each other if a limit has become too small for both. So it leaves only what
-   * successors inherit, and what the members that start with it need.
+   * True if the task stays within all limits. New work must leave all promised quota unused.
+   *
+   * A task that starts in its hold has a promise of its own. If two such tasks need 4 CPUs each and the
+   * limit has fallen to 6, they must not block each other. So such a task leaves only the quota that
+   * successors inherit from their old tasks, and that of the gang members which start with it.
    */
   allows(
     { group, instance }: PendingTask,
@@ -52,13 +64,19 @@ export class RoundLimits {
     { hold, isOnHeldAgent }: { readonly hold: Hold | undefined; readonly isOnHeldAgent: boolean },
   ): boolean {
     const kept = (limit: Limit) => keptFrom(entriesUnder(this.#ledger(), limit), group, instance);
-    const isServed = ({ jobKey, instance: other = -1 }: LedgerEntry | Hold): boolean =>
+    const isServedInJob = ({
+      jobKey,
+      instance: other = NO_INSTANCE,
+    }: LedgerEntry | Hold): boolean =>
       jobKey === group.jobKey && this.#served().has(holdKey({ jobKey, instance: other }));
-    const isInHold =
-      hold && isOnHeldAgent && isServed(hold) && fits(group.resources, hold.resources);
-    const partOf = (entry: LedgerEntry): Resources =>
-      !isInHold || (group.gang && isServed(entry)) ? entry.promised : entry.inherited;
+    const startsInHold =
+      hold && isOnHeldAgent && isServedInJob(hold) && fits(group.resources, hold.resources);
+    const partToLeave = (entry: LedgerEntry): Resources => {
+      if (!startsInHold) return entry.promised;
+      const startsTogether = group.gang !== undefined && isServedInJob(entry);
+      return startsTogether ? entry.promised : entry.inherited;
+    };
     const task = { ...charge, inherits: hold?.inherits };
-    return !findOverrun(this.#use, task, (limit) => promisedIn(kept(limit), limit, partOf));
+    return !findOverrun(this.#use, task, (limit) => promisedIn(kept(limit), limit, partToLeave));
   }
 }

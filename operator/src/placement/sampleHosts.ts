@@ -1,3 +1,6 @@
+// Ranking every agent of a large cluster for each task would be too slow. So `sampleHosts` reads the
+// agents that have room only until it has enough good ones, and the scheduler ranks that sample.
+
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { memoize } from '../../../common/model/memo.ts';
@@ -13,14 +16,15 @@ import { unusedDevices } from './scarceDevices.ts';
 import type { Simulation } from './simulation.ts';
 
 /**
- * Tasks choose among one agent each and this many more. With fewer, small tasks would often miss the
- * partly used agents, and take the empty ones that large tasks need.
+ * A sample has one good agent for each task, and this many more. With fewer, small tasks would often
+ * miss the partly used agents, and take the empty ones that large tasks need.
  * Source: kube-scheduler's `minFeasibleNodesToFind`.
  */
 const SPARE_AGENTS = 100;
 
 const CHECKS = checksReading('agent', 'podCount', 'otherPods');
 
+/** Returns the query with which the allocator searches for the room of a group's task. */
 export const needOf = memoize((group: TaskGroup): Need => {
   const { role, tier, resources, revocable, placement } = group;
   const tolerations = (placement?.tolerations ?? []).filter((each) => !isDefault(each));
@@ -34,7 +38,10 @@ const isDefault = ({ key, effect }: Toleration): boolean =>
   effect === 'NoExecute' &&
   (key === 'node.kubernetes.io/not-ready' || key === 'node.kubernetes.io/unreachable');
 
-/** Returns how many good hosts to find. A sample could miss a preferred or the emptiest agent, or a small zone. */
+/**
+ * Returns how many good hosts to find. A task reads all agents if a sample could miss what it looks
+ * for: the emptiest agent, a preferred agent, or a small zone to spread to.
+ */
 export function sampleSize(group: TaskGroup, tasks: number): number {
   const { nodes = [], pods = [], spread = [] } = group.placement?.preferred ?? {};
   const apart = [...spread, ...pods.map(({ term }) => term)];
@@ -50,7 +57,7 @@ export interface Sample {
   readonly hosts: Room[];
   /** True if a rule about other Pods keeps the task from one of the hosts. */
   isRuled: boolean;
-  /** The agents whose veto ends without an event. */
+  /** The agents to try again soon, because no event will announce the end of their obstacle. */
   readonly recheck: AgentId[];
 }
 
@@ -62,17 +69,19 @@ interface SampleOptions {
 }
 
 /**
- * Adds rooms to the sample until `size` of them are good. A last choice does not count: an agent
- * with a soft taint or a Pod that the task prefers to avoid, with scarce devices that the task would
- * not use, or that has refused or failed the job before. Nor does an agent whose devices are all free, if the
- * task needs only some: the few partly used agents must be in the sample.
+ * Adds rooms to the sample until `size` of them are good. Two kinds of agent are added but do not count:
+ * - A last choice. It has a soft taint, a Pod that the task prefers to avoid, or scarce devices that the
+ *   task would not use, or it has refused or failed the job before.
+ * - An agent whose devices are all free, if the task needs only some. The search must go on until it has
+ *   found the few partly used agents.
  */
 export function sampleHosts(
   rooms: Iterable<Room>,
   simulation: Simulation<Room>,
   { group, size, isAllowed, sample }: SampleOptions,
 ): void {
-  const [context, scarce] = [simulation.contextOf(group), simulation.scarceDevices];
+  const context = simulation.contextOf(group);
+  const scarce = simulation.scarceDevices;
   const isLastChoice = (agent: AgentId): boolean =>
     (context.rules?.nodePoints(agent) ?? 0) < 0 ||
     (context.rules?.podPoints(agent) ?? 0) < 0 ||
@@ -82,13 +91,16 @@ export function sampleHosts(
   let good = 0;
   for (const host of rooms) {
     const failed = failedCheck(host, context, CHECKS);
-    if (failed ? failed.name === 'RecentRefusal' : !isAllowed(host))
+    const needsRecheck = failed ? failed.name === 'RecentRefusal' : !isAllowed(host);
+    if (needsRecheck) {
       sample.recheck.push(host.agent.id);
-    else if (failed === undefined || failed.reads === 'otherPods') {
-      sample.hosts.push(host);
-      if (failed !== undefined) sample.isRuled = true;
-      else if (!isLastChoice(host.agent.id) && !breaksWholeAgent(host, group) && ++good === size)
-        break;
+      continue;
     }
+    // A rule about other Pods may allow the host once other tasks are placed, so such a host is kept.
+    if (failed !== undefined && failed.reads !== 'otherPods') continue;
+    sample.hosts.push(host);
+    if (failed !== undefined) sample.isRuled = true;
+    else if (!isLastChoice(host.agent.id) && !breaksWholeAgent(host, group)) good += 1;
+    if (good === size) break;
   }
 }

@@ -1,3 +1,5 @@
+// Explains, for a pending report, what takes the room that a task lacks on one agent (`shortageOn`).
+
 import type { Veto } from '../../../common/model/causes/veto.ts';
 import type { WaitCause, WaitCauseOf } from '../../../common/model/causes/waitCause.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
@@ -43,6 +45,7 @@ export interface Occupancy {
   foreignOn(agent: AllocatorAgent): readonly Occupant[];
   /** Returns the Pods that a role pays for, but that Mezzo does not admit. */
   countedOn(agent: AllocatorAgent): readonly Occupant[];
+  /** Returns the key of a workload as users see it. It differs only for a framework. */
   shownKeyOf(jobKey: string): string;
 }
 
@@ -103,6 +106,7 @@ export function shortageOn(
   // prove that, because lost tasks reduce it too.
   if (!isShort(agent.total) || !isShort(subtract(capacity, occupancy.foreignRequestsOn(agent))))
     return { details: countedInTheWay };
+  // `inTheWay` measures the shortage against `room`, which is now all that unmanaged Pods leave.
   room = agent.total;
   return {
     veto: { code: 'ForeignPods' },

@@ -8,6 +8,7 @@ import { mainDeviceOf } from './commonSizes.ts';
 import { type DeviceFit, deviceFit } from './deviceFit.ts';
 import { type AgentHost, type FitContext, type Host, POD_LIMIT } from './fitChecks.ts';
 import { groupPlacement } from './groupPlacement.ts';
+import { JobSpread } from './jobSpread.ts';
 import type { KnownPools } from './missingPools.ts';
 import { PlacementRules } from './podRules/placementRules.ts';
 import type { SeenCluster, SeenPod } from './podRules/seen.ts';
@@ -29,7 +30,7 @@ export interface SimulationInput<H extends Host> {
   /** Returns the entries of `agentsOfJob` whose tasks are about to be replaced. */
   readonly outgoingOf?: (group: TaskGroup) => readonly AgentId[];
   readonly refusedBy?: (jobUid: string) => ReadonlyMap<AgentId, Refusal>;
-  /** Returns how much more an agent's tasks use than it has or lends. */
+  /** Returns by how much an overfull agent's tasks exceed what the agent has or lends. */
   deficitOn?(agent: H['agent']): Amounts;
   /** The number of further Pods that each agent accepts. */
   readonly podSlots?: { left(agent: AgentId): number } | undefined;
@@ -52,6 +53,7 @@ export interface ExistingTask extends ChargedTask {
 
 type Amounts = Pick<Host, 'resources' | 'revocable'>;
 
+/** One task that was added (`by` = 1) or removed (`by` = -1). */
 interface Step {
   readonly by: 1 | -1;
   readonly agent: AgentId;
@@ -73,14 +75,17 @@ type Nomination = Pick<SeenPod, 'isLocal'> & { readonly charged?: ChargedTask };
  * to date, and never modifies the input that it was given.
  */
 export class Simulation<H extends Host = AgentHost> {
+  /** The free resources of each agent. Steps change these objects in place. */
   readonly hosts: readonly H[];
   readonly occupancy: Occupancy | undefined;
   readonly knownPools: SimulationInput<H>['knownPools'];
   readonly #input: SimulationInput<H>;
   quota: QuotaUse | undefined;
   readonly #steps: Step[] = [];
+  /** What the fit checks read for each task group. Every step updates all of them. */
   readonly #contexts = new Map<TaskGroup, FitContext>();
   readonly #spreads = new Map<string, JobSpread>();
+  /** What is left of each agent's `deficitOn`, after the tasks that were removed. */
   readonly #deficits = new Map<AgentId, Amounts | undefined>();
   readonly #addedPods = new Map<AgentId, number>();
   readonly #attributes = new Map<AgentId, AllocatorAgent['attributes']>();
@@ -106,7 +111,10 @@ export class Simulation<H extends Host = AgentHost> {
 
   readonly #commonSizes = lazy(() => this.#input.cluster?.commonSizes?.() ?? []);
 
-  /** Among equal hosts the fullest domain wins, which keeps others whole. A gang chooses its own. */
+  /**
+   * Ranks a host by its devices. Among equal hosts, the one in the fullest topology domain wins, so that
+   * other domains stay whole. That does not apply to a gang, which chooses its domain itself.
+   */
   deviceFitOn(host: Host, group: TaskGroup): DeviceFit {
     const fit = deviceFit(host, group, this.#commonSizes());
     const device = group.gang ? undefined : mainDeviceOf(group.resources);
@@ -114,7 +122,7 @@ export class Simulation<H extends Host = AgentHost> {
     return rank?.length ? [...fit, ...rank] : fit;
   }
 
-  /** Returns the agent that has all lasting tasks of the group's job, if there is one. */
+  /** Returns the agent that runs all tasks of the job, if there is one. Outgoing tasks do not count. */
   onlyAgentOf(group: TaskGroup): AgentId | undefined {
     return this.spreadOf(group.jobUid).onlyAgent(this.#input.outgoingOf?.(group) ?? []);
   }
@@ -133,6 +141,7 @@ export class Simulation<H extends Host = AgentHost> {
     if (known !== undefined) return known;
     const { cluster, podSlots, refusedBy, gone = [] } = this.#input;
     const rules = cluster && new PlacementRules(groupPlacement(group), cluster);
+    // The rules start from the real cluster, so they must catch up with the simulation.
     for (const { pod } of gone) rules?.change(seenPodOf(pod), -1);
     for (const { pod, by } of this.#steps) if (pod !== undefined) rules?.change(pod, by);
     const spread = this.spreadOf(group.jobUid);
@@ -226,8 +235,10 @@ export class Simulation<H extends Host = AgentHost> {
     this.#count(step, step.by === 1 ? -1 : 1);
   }
 
+  /** Records a step, and updates the counts of Pods, the quota, and the free resources of `host`. */
   #apply(task: ChargedTask, host: H | undefined, change: Omit<Step, 'jobUid' | 'restore'>): void {
-    const [quota, before] = [this.quota, { ...host }];
+    const { quota } = this;
+    const before = { ...host };
     const deficit =
       host && (this.#deficits.get(change.agent) ?? this.#input.deficitOn?.(host.agent));
     const restore = (): void => {
@@ -240,10 +251,10 @@ export class Simulation<H extends Host = AgentHost> {
     this.#count(step, step.by);
     this.quota = quota && withTask(quota, task, step.by);
     if (host === undefined) return;
-    // The room of a removed task is free only as far as it exceeds the agent's deficit.
-    const repays = deficit && step.by === -1;
-    if (repays) this.#deficits.set(change.agent, less(deficit, task));
-    const { resources, revocable } = repays ? less(task, deficit) : task;
+    // If an agent is overfull by 1 CPU, removing a task of 3 CPUs frees only 2.
+    const reducesDeficit = deficit !== undefined && step.by === -1;
+    if (reducesDeficit) this.#deficits.set(change.agent, less(deficit, task));
+    const { resources, revocable } = reducesDeficit ? less(task, deficit) : task;
     const adjust = step.by === 1 ? subtract : add;
     Object.assign(host, {
       resources: adjust(host.resources, resources),
@@ -267,44 +278,3 @@ const less = (amounts: Amounts, part: Amounts): Amounts => ({
   resources: subtract(amounts.resources, part.resources),
   revocable: subtract(amounts.revocable, part.revocable),
 });
-
-/** Counts the tasks of a job per agent and per attribute value. */
-class JobSpread {
-  readonly #attributesOf: FitContext['attributesOf'];
-  readonly #byAgent = new Map<AgentId, number>();
-  readonly #byValue = new Map<string, Map<string | undefined, number>>();
-
-  constructor(agents: readonly AgentId[], attributesOf: FitContext['attributesOf']) {
-    this.#attributesOf = attributesOf;
-    for (const agent of agents) this.change(agent, 1);
-  }
-
-  change(agent: AgentId, by: 1 | -1): void {
-    addCount(this.#byAgent, agent, by);
-    for (const [attribute, counts] of this.#byValue)
-      addCount(counts, this.#attributesOf(agent)[attribute], by);
-  }
-
-  on(agent: AgentId): number {
-    return this.#byAgent.get(agent) ?? 0;
-  }
-
-  onlyAgent(ignored: readonly AgentId[]): AgentId | undefined {
-    const counts = new Map(this.#byAgent);
-    for (const agent of ignored) addCount(counts, agent, -1);
-    const [first, second] = [...counts].filter(([, tasks]) => tasks > 0);
-    return second === undefined ? first?.[0] : undefined;
-  }
-
-  perValue(attribute: string, value: string): number {
-    return (this.#byValue.get(attribute) ?? this.#count(attribute)).get(value) ?? 0;
-  }
-
-  #count(attribute: string): Map<string | undefined, number> {
-    const counts = new Map<string | undefined, number>();
-    for (const [agent, tasks] of this.#byAgent)
-      addCount(counts, this.#attributesOf(agent)[attribute], tasks);
-    this.#byValue.set(attribute, counts);
-    return counts;
-  }
-}

@@ -3,7 +3,10 @@ import type { Need, RoomSearch, Rooms } from '../allocator/rooms.ts';
 import { poolSteps } from './poolSteps.ts';
 import { needOf } from './sampleHosts.ts';
 
-/** Searches for the room of one task, one `PoolStep` at a time. It is valid until the ledger changes. */
+/**
+ * Searches the allocator's ledger for the room of one task. A task tries its pools in *steps*, each a
+ * set of equally good pools, and `steps` yields one search for each. It is valid until the ledger changes.
+ */
 export class StepSearch {
   /** The search in all pools. */
   readonly whole: RoomSearch;
@@ -12,6 +15,7 @@ export class StepSearch {
   readonly #need: Need;
   readonly #begun: RoomSearch[];
 
+  /** `paidIn` is a pool in which the task needs no quota, because its role already pays for a hold. */
   constructor(rooms: Rooms, group: TaskGroup, paidIn?: Need['paidIn']) {
     this.#need = paidIn === undefined ? needOf(group) : { ...needOf(group), paidIn };
     this.whole = rooms.search(this.#need);
@@ -20,10 +24,12 @@ export class StepSearch {
     this.#begun = [this.whole];
   }
 
+  /** The number of agents that the searches have read so far. */
   get scanned(): number {
     return this.#begun.reduce((sum, { scanned }) => sum + scanned, 0);
   }
 
+  /** True once a quota has kept the task from an agent. */
   get isOverQuota(): boolean {
     return this.#begun.some(({ isOverQuota }) => isOverQuota);
   }

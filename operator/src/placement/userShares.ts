@@ -1,3 +1,6 @@
+// A role with `jobOrder: fair` divides its share among namespaces, and within a namespace among users.
+// Each of these has an *account* of what it holds. The one with the lower share goes first.
+
 import { minimumSizeOf } from '../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { entryOf } from '../../../common/model/memo.ts';
@@ -12,6 +15,7 @@ interface Sources {
   /** Returns undefined unless the group's role is fair. */
   readonly accountsOf: (group: TaskGroup) => UserAccounts | undefined;
   readonly held: (account: string) => Resources;
+  /** Returns the account's usage history, a moving average of what it has held. */
   readonly average: (account: string) => Resources;
 }
 
@@ -21,14 +25,18 @@ interface Use {
   readonly pastShare: number;
 }
 
-export type UserStanding = readonly [namespace: Use, user: Use];
+/** The use of a task's namespace, and that of its user. */
+export interface UserStanding {
+  readonly namespace: Use;
+  readonly user: Use;
+}
 
 const byUse = (left: Use, right: Use): number =>
   left.share - right.share || left.pastShare - right.pastShare;
 
 /** Orders the users of one role: by the use of their namespaces, and then by their own. */
 export const byUser = (left: UserStanding | undefined, right: UserStanding | undefined): number =>
-  left && right ? byUse(left[0], right[0]) || byUse(left[1], right[1]) : 0;
+  left && right ? byUse(left.namespace, right.namespace) || byUse(left.user, right.user) : 0;
 
 /**
  * The shares of the namespaces and users of fair roles, for one decision. It reads each account once,
@@ -46,7 +54,9 @@ export class UserShares {
   of(group: TaskGroup): UserStanding | undefined {
     return entryOf(this.#standings, group, () => {
       const accounts = this.#sources.accountsOf(group);
-      return accounts && [this.#useOf(accounts[0]), this.#useOf(accounts[1])];
+      if (accounts === undefined) return undefined;
+      const [namespace, user] = accounts;
+      return { namespace: this.#useOf(namespace), user: this.#useOf(user) };
     });
   }
 
@@ -59,24 +69,30 @@ export class UserShares {
 
   /** Counts one more task of the group. */
   charge(group: TaskGroup): void {
-    for (const use of this.of(group) ?? [])
+    const standing = this.of(group);
+    if (standing === undefined) return;
+    for (const use of [standing.namespace, standing.user])
       Object.assign(use, this.#plus(use, add(group.resources, group.revocable)));
   }
 
-  /** Orders the groups of one role as if each started in turn. The groups of one user keep their order. */
+  /**
+   * Orders the groups of one role as if each started in turn. If Ann has the equal groups A1 and A2, and
+   * Bob has B1, and neither holds anything, the order is A1, B1, A2. One user's groups keep their order.
+   */
   interleave<T>(items: readonly T[], groupOf: (item: T) => TaskGroup): readonly T[] {
     if (!items.every((item) => this.of(groupOf(item)))) return items;
-    const sortAt = (level: 0 | 1, ordered: readonly T[]): readonly T[] => {
-      const later = new Map<Use, Use>();
+    const sortBy = (level: keyof UserStanding, ordered: readonly T[]): readonly T[] => {
+      // Maps an account's present use to its use once the earlier items have started.
+      const afterEarlier = new Map<Use, Use>();
       const turns = ordered.map((item) => {
         const now = (this.of(groupOf(item)) as UserStanding)[level];
-        const use = later.get(now) ?? now;
-        later.set(now, this.#plus(use, minimumSizeOf(groupOf(item))));
+        const use = afterEarlier.get(now) ?? now;
+        afterEarlier.set(now, this.#plus(use, minimumSizeOf(groupOf(item))));
         return { item, use };
       });
       return turns.sort((left, right) => byUse(left.use, right.use)).map(({ item }) => item);
     };
-    return sortAt(0, sortAt(1, items));
+    return sortBy('namespace', sortBy('user', items));
   }
 
   #plus(use: Use, amounts: Resources): Use {

@@ -1,3 +1,8 @@
+// A large task or a gang may never find enough room, because smaller tasks take each gap that opens.
+// Mezzo then accumulates room for it: it holds the room on some agents as their tasks end. This file
+// chooses those agents, the *places*. It tries them in the `Forecast`, a model of the cluster in
+// which `toggle` removes a running task or puts it back, and undoes its changes afterwards.
+
 import type { MemberBatch } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { lazy } from '../../../../common/model/memo.ts';
@@ -25,7 +30,7 @@ export interface PlacesInput {
    * by not reading the agent's tasks.
    */
   readonly hasEnding: (agent: AllocatorAgent) => boolean;
-  /** Whether an instance that is placed in the forecast would lose its room again. */
+  /** Whether another role would reclaim the room of an instance that is placed in the forecast. */
   readonly wouldBeReclaimed: (instance: Placed, mayEndFirst: () => readonly TaskView[]) => boolean;
 }
 
@@ -51,49 +56,57 @@ const MAX_FAILURES = 32;
 /** Each check of an agent adds this amount to `Forecast.visits`, the work counter of a pass. */
 const CHECK_VISITS = 20;
 
+interface AgentChoice {
+  /** The agents for the first batch. */
+  readonly agents: readonly AllocatorAgent[];
+  /** Says which other agents the later batches may use. */
+  readonly isOpen: (agent: AllocatorAgent) => boolean;
+}
+
 /**
- * Chooses agents for the instances of each batch, without preemption: the room must be free already, or
- * come from tasks that end by themselves. It prefers the agents that will have room soonest, and
- * then those with the smallest shortage of resources. The first batch uses `agents`, and the others the
- * agents beside it that pass `isOpen`. The result ends with the first batch that is incomplete.
+ * Chooses agents for the instances of each batch of equal instances, without preemption: the room
+ * must be free already, or come from tasks that end by themselves. It prefers the agents that will
+ * have room soonest, and then those with the smallest shortage of resources. Later batches of a gang
+ * stay in the topology domain of its first member. The result ends with the first incomplete batch.
  */
 export function decidePlaces(
   input: PlacesInput,
   batches: readonly MemberBatch[],
-  {
-    agents,
-    isOpen,
-  }: {
-    readonly agents: readonly AllocatorAgent[];
-    readonly isOpen: (agent: AllocatorAgent) => boolean;
-  },
+  { agents, isOpen }: AgentChoice,
 ): Places {
   const { forecast } = input;
   const trials: Trial[] = [];
   for (const { group, count } of batches) {
-    const own = { ...input, group };
-    const tryAmong = (some: readonly AllocatorAgent[]): Trial => {
-      const slots = some.flatMap((agent) => slotsOn(own, agent, count));
-      return tryPlaces(own, bestFirst(own, slots), count);
-    };
+    const batchInput = { ...input, group };
     const placed = trials.flatMap((trial) => trial.placed);
     const anchor = placed[0]?.agent;
     const domains = anchor
       ? domainsBeside(forecast, group, { anchor, placed }).map((all) => all.filter(isOpen))
       : [agents];
-    const [best = []] =
-      domains.length === 1
-        ? domains
-        : domains
-            .map((domain) => ({ domain, ...endTrials(input, [tryAmong(domain)]) }))
-            .filter((places) => places.agents.length === count)
-            .sort((left, right) => compareTimes(left.freeAtMs, right.freeAtMs))
-            .map(({ domain }) => domain);
-    const trial = tryAmong(best);
+    const trial = tryAmong(batchInput, soonestDomain(batchInput, domains, count), count);
     trials.push(trial);
     if (trial.placed.length < count) break;
   }
   return endTrials(input, trials);
+}
+
+/** Returns the set of agents on which all `count` instances have room soonest. A single set wins untried. */
+function soonestDomain(
+  input: PlacesInput,
+  domains: readonly (readonly AllocatorAgent[])[],
+  count: number,
+): readonly AllocatorAgent[] {
+  if (domains.length === 1) return domains[0] ?? [];
+  const [soonest] = domains
+    .map((domain) => ({ domain, ...endTrials(input, [tryAmong(input, domain, count)]) }))
+    .filter((places) => places.agents.length === count)
+    .sort((left, right) => compareTimes(left.freeAtMs, right.freeAtMs));
+  return soonest?.domain ?? [];
+}
+
+function tryAmong(input: PlacesInput, agents: readonly AllocatorAgent[], count: number): Trial {
+  const estimates = agents.flatMap((agent) => estimateFits(input, agent, count));
+  return tryPlaces(input, bestFirst(input, estimates), count);
 }
 
 /**
@@ -106,18 +119,21 @@ export function* shortlistPlaces(
   agents: readonly AllocatorAgent[],
   { count, spare }: { readonly count: number; readonly spare: number },
 ): Generator<void, readonly AllocatorAgent[]> {
-  const slots: Slot[] = [];
+  const estimates: FitEstimate[] = [];
   for (const agent of agents) {
     // Rank each agent by when one instance fits there. Further instances cannot fit any sooner.
-    slots.push(...slotsOn(input, agent, 1));
+    estimates.push(...estimateFits(input, agent, 1));
     yield;
   }
-  return bestFirst(input, slots).slice(0, 2 * count + MAX_FAILURES + spare);
+  return bestFirst(input, estimates).slice(0, 2 * count + MAX_FAILURES + spare);
 }
 
-function bestFirst({ forecast, group }: PlacesInput, slots: readonly Slot[]): AllocatorAgent[] {
-  const unusedOn = ({ agent }: Slot): number => forecast.unusedDevicesOn(agent.id, group);
-  return slots
+function bestFirst(
+  { forecast, group }: PlacesInput,
+  estimates: readonly FitEstimate[],
+): AllocatorAgent[] {
+  const unusedOn = ({ agent }: FitEstimate): number => forecast.unusedDevicesOn(agent.id, group);
+  return estimates
     .toSorted(
       (left, right) =>
         left.expectedMs - right.expectedMs ||
@@ -161,16 +177,21 @@ function tryPlaces(input: PlacesInput, places: readonly AllocatorAgent[], count:
   const placed: Placed[] = [];
   const awaited: TaskView[] = [];
   // `inRounds` may try an agent in several rounds. This map has each agent's last failed round.
-  const failed = new Map<AllocatorAgent, number>();
+  const failedIn = new Map<AllocatorAgent, number>();
   const inTheWay = tasksInTheWay(input);
   inRounds(group, places, (agent, round) => {
-    if (placed.length === count || failed.size > MAX_FAILURES + placed.length) return false;
-    const tasks = failed.get(agent) === round ? undefined : awaitOn(input, agent, inTheWay);
-    if (tasks === undefined) failed.set(agent, round);
-    else placed.push(forecast.place(group, agent));
-    awaited.push(...(tasks ?? []));
-    return tasks !== undefined;
+    if (placed.length === count || failedIn.size > MAX_FAILURES + placed.length) return false;
+    if (failedIn.get(agent) === round) return false;
+    const removed = removeUntilFit(input, agent, inTheWay);
+    if (removed === undefined) {
+      failedIn.set(agent, round);
+      return false;
+    }
+    placed.push(forecast.place(group, agent));
+    awaited.push(...removed);
+    return true;
   });
+  // Take back the last instances, for as long as another role would reclaim their room.
   const isInVain = (instance: Placed): boolean =>
     input.wouldBeReclaimed(instance, () => endingNoLater(input, instance.agent, awaited));
   for (let last = placed.at(-1); last && isInVain(last); last = placed.at(-1)) {
@@ -181,7 +202,10 @@ function tryPlaces(input: PlacesInput, places: readonly AllocatorAgent[], count:
   return { placed, awaited };
 }
 
-/** Returns the agent's remaining tasks that may end before one of the `awaited`, and fill the hold instead. */
+/**
+ * Returns the agent's other tasks that are expected to end no later than its last `awaited` task.
+ * The hold may get their room instead.
+ */
 function endingNoLater(input: PlacesInput, { id }: AllocatorAgent, awaited: readonly TaskView[]) {
   const ends = awaited.flatMap((task) => (task.agent === id ? expectedEnd(input, task) : []));
   const lastMs = Math.max(...ends);
@@ -197,8 +221,8 @@ function endTrials({ forecast, endOf }: PlacesInput, trials: readonly Trial[]): 
   for (const task of placed) forecast.unplace(task);
   for (const task of awaited) forecast.toggle(task);
   const agents = placed.map(({ agent }) => agent);
-  const all = [...awaited, ...agents.flatMap(({ id }) => forecast.leavingFrom(id))];
-  const ends = all.map((task) => endOf(task) ?? Number.POSITIVE_INFINITY);
+  const mustEnd = [...awaited, ...agents.flatMap(({ id }) => forecast.leavingFrom(id))];
+  const ends = mustEnd.map((task) => endOf(task) ?? Number.POSITIVE_INFINITY);
   const ids = new Set(agents.map(({ id }) => id));
   const awaitsQuota = awaited.some(({ agent }) => !ids.has(agent));
   return { agents, awaitsQuota, freeAtMs: ends.reduce((latest, ms) => Math.max(latest, ms), 0) };
@@ -211,7 +235,7 @@ type InTheWay = (obstacle: AgentObstacle, agent: AllocatorAgent) => readonly Tas
  * fits on the agent. Returns the removed tasks. If the instance never fits, puts the tasks back and
  * returns undefined.
  */
-function awaitOn(
+function removeUntilFit(
   { forecast, group, endOf }: PlacesInput,
   agent: AllocatorAgent,
   inTheWay: InTheWay,
@@ -278,11 +302,12 @@ function expectedEnd({ endOf, nowMs }: PlacesInput, task: TaskView): number {
   return Number.isFinite(endMs) ? endMs : nowMs + GUESS_MS * (1 + Math.floor(ageMs / GUESS_MS));
 }
 
+/** Compares times that may be infinite. A plain difference of two infinities would be NaN. */
 export const compareTimes = (left: number, right: number): number =>
   left === right ? 0 : left - right;
 
 /** An estimate of when one more instance fits on an agent. */
-interface Slot {
+interface FitEstimate {
   readonly agent: AllocatorAgent;
   readonly expectedMs: number;
   /**
@@ -301,24 +326,32 @@ interface Slot {
  * Estimates when each additional instance will fit on the agent, for up to `most` instances. The
  * estimate considers only resources.
  */
-function slotsOn(input: PlacesInput, agent: AllocatorAgent, most: number): readonly Slot[] {
+function estimateFits(
+  input: PlacesInput,
+  agent: AllocatorAgent,
+  most: number,
+): readonly FitEstimate[] {
   const { forecast, group } = input;
   const free = forecast.hostFor(agent, group).resources;
-  const ending = byEnd(input, input.hasEnding(agent) ? forecast.tasksOn(agent.id) : []).reverse();
-  const slots: Slot[] = [];
-  for (let room = free, expectedMs = 0, oldestMs = input.nowMs; slots.length < most; ) {
-    const needed = times(group.resources, slots.length + 1);
+  const tasks = input.hasEnding(agent) ? forecast.tasksOn(agent.id) : [];
+  const latestFirst = byEnd(input, tasks).reverse();
+  const estimates: FitEstimate[] = [];
+  let room = free;
+  let expectedMs = 0;
+  let oldestMs = input.nowMs;
+  while (estimates.length < most) {
+    const needed = times(group.resources, estimates.length + 1);
     if (fits(needed, room)) {
       const lacks = Object.entries(shortfall(needed, free));
-      const parts = lacks.map(([name, amount]) => amount / amountOf(group.resources, name));
-      slots.push({ agent, expectedMs, oldestMs, lack: Math.max(0, ...parts) });
+      const inInstances = lacks.map(([name, amount]) => amount / amountOf(group.resources, name));
+      estimates.push({ agent, expectedMs, oldestMs, lack: Math.max(0, ...inInstances) });
       continue;
     }
-    const task = ending.pop();
+    const task = latestFirst.pop();
     if (task === undefined) break;
     room = add(room, task.resources);
     oldestMs = Math.min(oldestMs, task.createdAtMs);
     expectedMs = Math.max(expectedMs, expectedEnd(input, task));
   }
-  return slots;
+  return estimates;
 }

@@ -14,7 +14,9 @@ import { cpuAgent, poolAgent, withRules } from '../../../../test/support/placeme
 import { type ClusterSetting, preemptionState } from '../../../../test/support/preemptionState.ts';
 import { reclaiming } from '../../../../test/support/shareBooks.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { isOvertaken, precedes, rightsAsWhole, wouldBeReclaimed } from './rules.ts';
+import { isOvertaken } from './isOvertaken.ts';
+import { precedes } from './rules.ts';
+import { rightsAsWhole, wouldBeReclaimed } from './wouldBeReclaimed.ts';
 
 const A = cpuAgent('A', 12);
 const SERVED_FIRST = { input: { isServedFirst: () => true } };

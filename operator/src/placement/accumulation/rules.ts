@@ -1,68 +1,18 @@
-// Says whether smaller tasks overtake a large task, and which other tasks may use or take the
-// capacity that is reserved for the large task.
+// Mezzo *accumulates* room for a large task or a gang: it holds the room as other tasks end. The
+// table `MAY_USE_ACCUMULATED` says which other waiting tasks may use that room all the same.
+//
+// A *burst* is a limited turn for work that is larger than its role's whole fair share. It largely
+// protects the accumulated room from the fair shares of other roles. The *books* have each role's
+// entitlement and usage, and a `Taker` says what one waiting task may reclaim by them.
 
-import { minimumSizeOf } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { lazy } from '../../../../common/model/memo.ts';
-import { poolOf } from '../../../../common/model/pools.ts';
-import { fits } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { coverAt } from '../../sharing/levels.ts';
 import { compareRanks, ruleFor } from '../../sharing/rank.ts';
 import { ruleOnceStarted, Taker } from '../../sharing/taker.ts';
-import type { TaskView } from '../../tasks/taskView.ts';
-import type { Placed } from '../preemption/forecast.ts';
-import { booksFor, Rights } from '../preemption/rights.ts';
+import { booksFor } from '../preemption/rights.ts';
 import type { PreemptionState } from '../preemption/state.ts';
-import type { Terms } from '../preemption/terms.ts';
 import { LIMIT_CHECKS, quotaVeto } from '../quotaChecks.ts';
-
-interface Wait {
-  readonly sinceMs: number;
-  readonly pool: string | undefined;
-  /**
-   * Set if the peers that have started until `untilMs` were ahead of the group in their queue. While
-   * there `areMore` like them, no turn of the role would have gone to the group.
-   */
-  readonly ahead?: { readonly untilMs: number; readonly areMore: boolean } | undefined;
-}
-
-/**
- * Whether a task that is smaller than the waiting `group` has started since `sinceMs`, although the
- * group should have gone first. The group goes before:
- * - tasks of a lower tier;
- * - tasks of the same tier in another role that has a higher share, or in any if it is served first;
- * - tasks of the same tier and role that have no higher priority, unless they were `ahead` of it.
- * Revocable tasks do not count. With a `pool`, only the tasks and shares in that pool count.
- */
-export function isOvertaken(
-  { forecast, order }: PreemptionState,
-  group: TaskGroup,
-  { sinceMs, pool, ahead }: Wait,
-): boolean {
-  const { index } = forecast;
-  const needed = minimumSizeOf(group);
-  // A task of the group's own role counts only if it is newer than all tasks of the group's job.
-  const ownSinceMs = index
-    .tasksOfJob(group.jobUid)
-    .reduce((latest, task) => Math.max(latest, task.createdAtMs), sinceMs);
-  const isQueued = ahead?.areMore && ahead.untilMs > sinceMs;
-  return index.kinds().some(({ rank, classes }) => {
-    forecast.visits += 1;
-    const [isOwn, lead] = [rank.role === group.role, compareRanks(group, rank)];
-    const fromMs = isOwn ? Math.max(ownSinceMs, (lead === 0 && ahead?.untilMs) || 0) : sinceMs;
-    const hasStarted = [...classes.values()].some(
-      (taskClass) =>
-        (pool === undefined || taskClass.pool === pool) &&
-        taskClass.newestMs > fromMs &&
-        !fits(needed, taskClass.resources),
-    );
-    if (!hasStarted || rank.tier === 'revocable') return false;
-    if (lead !== 0) return lead > 0;
-    if (isOwn || forecast.isServedFirst(group)) return true;
-    return !isQueued && order.compareShares(rank.role, group.role, pool) > 0;
-  });
-}
 
 /**
  * Two task groups that compete for room. The room is being accumulated for `accumulating`, and the
@@ -76,6 +26,7 @@ interface Rivalry {
   readonly accumulating: TaskGroup;
   /** The pool of the room. Guarantees and shares are judged there. */
   readonly pool: string;
+  /** The time by which `accumulating` will have all its room, if that is known. */
   readonly startsByMs: number | undefined;
   /**
    * True if `group` belongs to a service or a running gang, and all tasks of that workload were
@@ -83,19 +34,24 @@ interface Rivalry {
    */
   readonly isEstablished?: boolean;
   /**
-   * True while `group` must look for room beside the burst of `accumulating`, even if it is a
-   * service.
+   * True if `accumulating` has a burst, and `group` must first look for other room, even if it is a
+   * service. One task in the way would waste the whole burst.
    */
   readonly awaitsOtherRoom?: boolean;
 }
 
-/** The reasons for which a group may use accumulated room. */
+/** The reasons for which `group` may use the accumulated room. One of them is enough. */
 const MAY_USE_ACCUMULATED: { readonly [reason: string]: (rivalry: Rivalry) => boolean } = {
+  /** The group could preempt the accumulating task if that task ran. */
   HigherRank: ({ group, accumulating }) => ruleFor(group, accumulating) !== undefined,
+  /** The group goes first in their common role, for example because its task is essential. */
   Essential: (rivalry) => !rivalry.awaitsOtherRoom && goesFirstInRole(rivalry),
+  /** The group's tasks will have ended before the room is needed. */
   Backfill: ({ goneByMs, startsByMs }) => startsByMs !== undefined && goneByMs() <= startsByMs,
+  /** The group only replaces a task that ran before the accumulation began. */
   Established: ({ isEstablished = false, awaitsOtherRoom }) => isEstablished && !awaitsOtherRoom,
   Guarantee: hasBetterGuarantee,
+  /** The group would get the room by reclaim anyway. */
   FairShare: (rivalry) =>
     !yieldsToBurst(rivalry) &&
     !rivalry.state.forecast.isServedFirst(rivalry.accumulating) &&
@@ -128,7 +84,10 @@ function goesFirstInRole({ state: { forecast }, group, accumulating }: Rivals): 
   return compareRanks(forecast.rankOf(group), forecast.rankOf(accumulating)) > 0;
 }
 
-/** A guarantee keeps its room also against a higher tier, and while reclaim is off. */
+/**
+ * Whether `group` is within its role's guarantee and `accumulating` is not. This counts even against
+ * a higher tier, and while reclaim is off.
+ */
 function hasBetterGuarantee({ state: { forecast }, group, accumulating, pool }: Rivals): boolean {
   const books = forecast.guarantees;
   if (books === undefined || group.role === accumulating.role) return false;
@@ -137,6 +96,7 @@ function hasBetterGuarantee({ state: { forecast }, group, accumulating, pool }: 
   return isGuaranteed(group, accumulating) && !isGuaranteed(accumulating, group);
 }
 
+/** Whether `accumulating` has a burst that keeps the room from the fair share of `group`. */
 const yieldsToBurst = ({
   state: { forecast },
   group,
@@ -146,98 +106,32 @@ const yieldsToBurst = ({
   forecast.bursts.keepsRoomFor(accumulating) &&
   (awaitsOtherRoom || !forecast.bursts.yieldsTo(accumulating, group));
 
+/** Whether `group` could reclaim the accumulating task as soon as that task had started. */
 function couldReclaim({ state, group, accumulating, pool }: Rivals): boolean {
   const books = booksFor(state, group);
-  const rule =
-    books &&
-    ruleOnceStarted(
-      books.in(pool),
-      books.classOfWaiting(group),
-      books.classOfWaiting(accumulating),
-    );
-  return rule !== undefined;
+  if (books === undefined) return false;
+  const book = books.in(pool);
+  const waiting = books.classOfWaiting(group);
+  return ruleOnceStarted(book, waiting, books.classOfWaiting(accumulating)) !== undefined;
 }
 
 /**
- * Whether `group` could reclaim running tasks of the accumulating workload's role, and would have
- * to make up for the accumulated room with them. That is so if the accumulating workload is owed
- * nothing itself, or if a limit of both roles is used up even without that room.
+ * Whether `group` would otherwise evict running tasks of the accumulating workload's role. Giving up
+ * idle room is better than that. The accumulating workload still keeps its room if it has a right to
+ * reclaim too, unless a limit that covers both roles stops `group` even without that room.
  */
 function couldReclaimInstead({ state, group, accumulating, pool }: Rivals): boolean {
   const books = accumulating.tier === 'preemptible' ? booksFor(state, group) : undefined;
   if (books === undefined || accumulating.role === group.role) return false;
   const takerFor = (own: TaskGroup) => new Taker(books.in(pool), books.classOfWaiting(own));
   const { limitOf } = quotaVeto(state.forecast.quota, { ...group, pool }, LIMIT_CHECKS) ?? {};
-  const isOwed = coverAt(takerFor(accumulating).levelTo(group.role)) !== undefined;
-  if (isOwed && !(limitOf && isWithin(accumulating.role, limitOf))) return false;
+  const mayReclaimToo = coverAt(takerFor(accumulating).levelTo(group.role)) !== undefined;
+  if (mayReclaimToo) {
+    const isAtCommonLimit = limitOf !== undefined && isWithin(accumulating.role, limitOf);
+    if (!isAtCommonLimit) return false;
+  }
   const taker = takerFor(group);
   return [...books.in(pool).classesOf(accumulating.role)].some(
     (running) => running.count > 0 && taker.ruleFor(running) !== undefined,
   );
-}
-
-/** An unstarted gang is owed room only as a whole, so its other parts count in the role's share. */
-export function rightsAsWhole(state: PreemptionState, group: TaskGroup, terms: Terms): Rights {
-  const { gang, jobUid } = group;
-  const books = booksFor(state, group);
-  if (!books || !gang?.parts || state.forecast.stayingOf(jobUid).length > 0)
-    return new Rights(state, group, terms);
-  const others = gang.parts.filter(({ name }) => name !== gang.part);
-  const charge = (by: 1 | -1): void => {
-    for (const { name: part, resources, minCount } of others) {
-      const taskClass = books.classOfWaiting({ ...group, resources, gang: { ...gang, part } });
-      books.in(terms.pool).change(taskClass, by * minCount);
-    }
-  };
-  charge(1);
-  const rights = new Rights(state, group, terms);
-  charge(-1);
-  return rights;
-}
-
-/** The waiting work that could reclaim a task for which room is accumulated. */
-export interface Reclaimers {
-  readonly groups: () => readonly TaskGroup[];
-  /** A job that runs all the tasks that the cluster can hold needs room again when one of them ends. */
-  readonly canRun: (group: TaskGroup, stay: (task: TaskView) => boolean) => boolean;
-  /** Set if the accumulating workload is about to get a burst. */
-  readonly hasBurst?: true;
-}
-
-/**
- * Whether the instance would only borrow its room, and waiting work of another role could reclaim it.
- * Room that is accumulated for it would stay idle for nothing. That role is judged without its
- * tasks in `mayEndFirst`, because the instance may get their room.
- * Assumes: the forecast shows the instance, and not the tasks whose end it awaits.
- */
-export function wouldBeReclaimed(
-  state: PreemptionState,
-  instance: Placed,
-  { groups, canRun, hasBurst }: Reclaimers,
-  mayEndFirst: () => readonly TaskView[],
-): boolean {
-  const { forecast } = state;
-  const { group, agent } = instance;
-  const { gang, role } = group;
-  // A member has the standing of its gang's largest part, and a running gang must become whole.
-  if (gang?.parts && gang.parts[0]?.name !== gang.part) return false;
-  if (gang && forecast.stayingOf(group.jobUid).length > 0) return false;
-  if (forecast.isServedFirst(group)) return false;
-  const books = group.tier === 'preemptible' ? forecast.shares : undefined;
-  const pool = poolOf(agent).name;
-  if (!books?.in(pool).exceeds(books.classOfWaiting(group), 'entitled')) return false;
-  const ending = lazy(mayEndFirst);
-  return groups().some((rival) => {
-    if (rival.role === role) return false;
-    forecast.visits += 1;
-    const ended = ending().filter((task) => task.role === rival.role);
-    for (const task of ended) forecast.toggle(task);
-    const rights = rightsAsWhole(state, rival, { pool });
-    const mayReclaim =
-      rights.taker !== undefined &&
-      rights.mayDisplace(instance, { hasBurst }) &&
-      canRun(rival, (task) => !forecast.isGone(task));
-    for (const _task of ended) forecast.undo();
-    return mayReclaim && forecast.agentsFor(rival).some(({ id }) => id === agent.id);
-  });
 }

@@ -23,8 +23,9 @@ interface Domain {
 }
 
 /**
- * Running sums of the free resources in each domain of `topologyLevels`. A read first counts the nodes
- * that have changed.
+ * Keeps running sums of the free resources in each topology domain, such as a rack or a block.
+ * `topologyLevels` lists the node labels of these domains, the widest first. A single task with
+ * devices prefers the fullest domain, so that other domains stay whole for gangs.
  * Does not: count holds or launches. Those go to the fullest domain, which stays the fullest.
  */
 export class DomainRoom {
@@ -47,13 +48,18 @@ export class DomainRoom {
     });
   }
 
-  /** See `SeenCluster.domainRank`. */
+  /**
+   * Returns the free amount of the device in each of the node's domains, the narrowest first, and then
+   * two numbers that break ties. The node with the lower list is the better choice.
+   */
   rankOf(node: string, device: string): readonly number[] {
     for (const name of this.#changed) this.#count(name);
     const { domains = [] } = this.#nodes.get(node) ?? {};
     const { topologyLevels = [] } = this.#world;
     const free = topologyLevels.map((_key, at) => amountOf(domains[at]?.free ?? {}, device));
-    return [...free, domains.at(-1)?.serial ?? 0, domains[0]?.serial ?? 0];
+    const widest = domains.at(-1);
+    const narrowest = domains[0];
+    return [...free, widest?.serial ?? 0, narrowest?.serial ?? 0];
   }
 
   #count(name: string): void {
@@ -61,7 +67,7 @@ export class DomainRoom {
     const node = nodes.get({ name });
     const path = topologyLevels.map((key) => ownValue(node?.metadata.labels, key) ?? '');
     this.#remove(name);
-    // A task on a node without these labels breaks no domain.
+    // A node without any of these labels is in no domain.
     if (node === undefined || path.every((value) => value === '')) return;
     const used = pods.byIndex('node', name).filter(occupiedAgentOf).map(podRequests);
     const isOpen = isNodeReady(node) && !node.spec?.unschedulable;
@@ -69,8 +75,10 @@ export class DomainRoom {
     const domains = path.map((_value, at) =>
       this.#domain(path.slice(0, path.length - at).join('/')),
     );
-    for (const domain of domains)
-      [domain.free, domain.nodes] = [add(domain.free, free), domain.nodes + 1];
+    for (const domain of domains) {
+      domain.free = add(domain.free, free);
+      domain.nodes += 1;
+    }
     this.#nodes.set(name, { domains, free });
   }
 
@@ -87,7 +95,8 @@ export class DomainRoom {
     const { domains = [], free = {} } = this.#nodes.get(name) ?? {};
     for (const domain of domains) {
       domain.free = subtract(domain.free, free);
-      if (--domain.nodes === 0) this.#domains.delete(domain.name);
+      domain.nodes -= 1;
+      if (domain.nodes === 0) this.#domains.delete(domain.name);
     }
     this.#nodes.delete(name);
     this.#changed.delete(name);

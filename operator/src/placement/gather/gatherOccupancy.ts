@@ -91,7 +91,10 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
   };
 }
 
-/** The index by node also has the Pods that only wait for it, such as those of a DaemonSet. */
+/**
+ * True for a Pod on a node that a role pays for, but that Mezzo does not admit. The index by node also
+ * has Pods that only wait for the node, such as those of a DaemonSet.
+ */
 const runsCounted = (pod: Pod): boolean => pod.guest?.isOnlyCounted === true && hasNode(pod);
 
 const occupantsOf = (pods: readonly Pod[]): readonly Occupant[] =>

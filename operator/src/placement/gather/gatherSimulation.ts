@@ -16,12 +16,13 @@ export interface SimulationSources
   extends OccupancySources,
     Pick<SimulationInput<AgentHost>, 'cluster' | 'podSlots' | 'gone'> {
   readonly world: Pick<World, 'pods' | 'pools' | 'frameworks'>;
+  /** The quota that is promised to work which has not started. */
   readonly kept: QuotaLedger;
   /** All tasks of the simulated job, including ended tasks. */
   readonly tasks: readonly TaskView[];
   /** Replaces `tasks` if several jobs are simulated. */
   readonly tasksOf?: (jobUid: string) => readonly TaskView[];
-  /** See `QuotaUse.holder`. */
+  /** The key of a workload whose tasks may use the room that is held for it. */
   readonly holder?: string | undefined;
   /** The agents on which tasks may be placed. Default: all. */
   readonly agents?: readonly AllocatorAgent[] | undefined;

@@ -21,8 +21,10 @@ import { contradicts, labelsWithin } from '../requiredLabels.ts';
 import { poolOfNode, possiblePools } from './possibleNodes.ts';
 import { seenNodeOf } from './seenCluster.ts';
 
-// A nomination is only a hint. So a Pod that kube-scheduler binds is pinned: its node affinity
-// excludes the pools that its rules forbid, and those whose quotas nobody has checked for it.
+// `nominatedNodeName` is only a hint, so kube-scheduler may bind a Pod to another node than Mezzo chose.
+// Mezzo therefore *pins* such a Pod: it adds requirements to the Pod's node affinity that allow only
+// *safe* pools. A pool is unsafe if the Pod's rules forbid it, or if nobody has checked its quotas for
+// the Pod. `pinPlaced` is for a Pod whose node Mezzo has chosen, and `pinUnplaced` for any other.
 
 interface PinSources {
   readonly world: Pick<World, 'nodes' | 'agents' | 'pools'>;
@@ -38,14 +40,14 @@ const poolRulesOf = ({ constraints }: TaskGroup) =>
 const allowsPool = (group: TaskGroup, pool: string): boolean =>
   !brokenConstraint(poolRulesOf(group), { [POOL_ATTRIBUTE]: pool });
 
-const concerns = (quota: Resources, { resources }: TaskGroup): boolean =>
+const needsAnyOf = (quota: Resources, { resources }: TaskGroup): boolean =>
   Object.keys(quota).some((name) => amountOf(resources, name) > 0);
 
 /** True if a limit of the task's role, or a guarantee of another, could forbid it in the pool. */
 const needsCheck = (roles: readonly RoleSpec[], group: TaskGroup, pool: string): boolean =>
   poolsWithQuota(roles).has(pool) &&
   rolesIn(roles, pool).some(({ path, limits, guarantees }) =>
-    concerns(isWithin(group.role, path) ? limits : guarantees, group),
+    needsAnyOf(isWithin(group.role, path) ? limits : guarantees, group),
   );
 
 /** Returns the Pod of a placed task with the pin that it needs, if any. */
@@ -59,6 +61,7 @@ export function pinPlaced(
   if (node === undefined) return pod;
   const { group } = task;
   const { labels } = seenNodeOf(node);
+  // The members of a gang that is choosing its pool must all start in the chosen one.
   const isSafe = (pool: string): boolean =>
     pool === poolOfNode(node) ||
     (!group.gang?.choosesPool &&
@@ -128,6 +131,7 @@ function usablePools(
   );
 }
 
+/** Returns the pin that allows a node with these `labels`. A Pod without a gate gets none. */
 function pinFor(
   { world, allocation }: PinSources,
   pod: Pod,
@@ -139,9 +143,11 @@ function pinFor(
     ...poolsWithQuota(allocation.roles()),
     ...poolRulesOf(group).flatMap(({ values = [] }) => values),
   ];
-  // Beyond `MAX_POOLS`, the labels of a node name another pool than the one that it is in.
+  // The pool that follows from the labels is always safe. It differs from the node's real pool only
+  // in a cluster that has reached the maximum number of pools.
   const { name: own } = poolForLabels(objects, labels) ?? DEFAULT_POOL;
   const pin = decidePin({ objects, labels, named, isSafe: (pool) => pool === own || isSafe(pool) });
+  // Leave out the labels that the Pod's own node selector already fixes.
   return pin.filter(
     ({ key }) => labels[key] === undefined || pod.spec.nodeSelector?.[key] !== labels[key],
   );
@@ -155,8 +161,6 @@ function breaksSpread({ allocation }: PinSources, pod: Pod, pin: Pin, node: Node
   if (pod.spec.topologySpreadConstraints === undefined) return false;
   const spec = { ...pod.spec, affinity: { nodeAffinity: pinnedAffinity(pod, pin) } };
   const pinned = readPlacement({ ...pod, spec }, pod.metadata.namespace ?? '');
-  return (
-    new Spreading(pinned, pinned.spread, allocation.cluster()).faultOn(seenNodeOf(node)) !==
-    undefined
-  );
+  const spreading = new Spreading(pinned, pinned.spread, allocation.cluster());
+  return spreading.faultOn(seenNodeOf(node)) !== undefined;
 }

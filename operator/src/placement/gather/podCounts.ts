@@ -1,3 +1,10 @@
+// Pod affinity and topology spread ask how many matching Pods each topology domain has. Counting them
+// anew for each task would read all Pods, so this file keeps running counts.
+//
+// A `PodCounter` defines which Pods a rule counts. Equal rules have the same `shape`, and share one
+// *tally*. A counter's `lookups` are queries of an index, such as "label app is web". Each of them finds
+// all Pods that may count, and the *narrowest* is the one that finds the fewest.
+
 import { entryOf, removeFrom } from '../../../../common/model/memo.ts';
 import { ownValue } from '../../../../common/model/ownKeys.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -33,10 +40,10 @@ interface Index {
   readonly tallies: Map<string, Set<Tally>>;
 }
 
-/** Beyond the first two limits, the tallies that were unused for longest are dropped. */
+/** Beyond this many tallies, or Pods in all tallies, the least recently used tallies are dropped. */
 const MAX_TALLIES = 10_000;
 const MAX_MEMBERS = 500_000;
-/** A tally outlasts its Pod, and tests each Pod that changes. A larger shape is counted at each use. */
+/** The tally of a longer shape is not kept, because it would be costly to test each changed Pod. */
 const MAX_SHAPE_LENGTH = 4_096;
 /** There is one index per label key in selectors. Beyond this limit, all are dropped. */
 const MAX_INDEXES = 256;
@@ -63,6 +70,7 @@ export class PodCounts {
     if (size === 0) return new Map();
     const shape = JSON.stringify(counter.shape);
     const tally = this.#tallies.get(shape) ?? this.#start(counter, lookup);
+    // Move the tally to the end of the map, as the most recently used.
     this.#tallies.delete(shape);
     this.#tallies.set(shape, tally);
     if (shape.length > MAX_SHAPE_LENGTH) this.#drop(shape, tally);
@@ -105,6 +113,7 @@ export class PodCounts {
   }
 
   #narrowest(lookups: readonly PodLookup[]) {
+    // Every query begins here, so this is the place to limit the indexes.
     if (this.#indexes.size > MAX_INDEXES) {
       this.dropTallies();
       this.#indexes.clear();
@@ -174,6 +183,7 @@ export class PodCounts {
 export const isAvoiding = ({ spec }: Pod): boolean =>
   (spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.length ?? 0) > 0;
 
+/** Returns a function that gives the values under which the index lists a Pod. */
 function indexerOf(name: PodLookup['index']): Index['valuesOf'] {
   if (name === 'all') return () => [ANY];
   if (name === 'namespace') return ({ metadata }) => [metadata.namespace ?? ''];

@@ -1,3 +1,6 @@
+// Says which nodes a task group could use, whatever runs on them now. `isPossibleNode` asks whether a
+// node could ever run a task, and `gatherOpenNodes` whether it would accept one now if it had room.
+
 import { isPausedFor } from '../../../../common/model/devicePause.ts';
 import { isWritten, type TaskGroup } from '../../../../common/model/job.ts';
 import { lazy } from '../../../../common/model/memo.ts';
@@ -30,6 +33,7 @@ export function isPossibleNode({ agents }: Sources, group: TaskGroup, node: Node
   const taints = seen.taints.filter(({ key }) => !key.startsWith('node.kubernetes.io/'));
   if (!fits(subtract(group.resources, group.devices ?? {}), nodeCapacity(node))) return false;
   if (nodeFaultFor(groupPlacement(group), { ...seen, taints }) !== undefined) return false;
+  // Only the user's own constraints, and those that tie the task to a volume, will still apply later.
   const lasting = group.constraints.filter(
     (rule) => isWritten(rule) || (rule.claim !== undefined && rule.operator === 'In'),
   );

@@ -32,14 +32,17 @@ import { type Counted, isAvoiding, PodCounts } from './podCounts.ts';
 
 type Caches = Pick<World, 'nodes' | 'pods' | 'namespaces' | 'failuresOf' | 'topologyLevels'>;
 
-/** Presents the operator's caches to the placement rules. Create one for each decision. */
+/**
+ * Answers the questions of the placement rules, such as Pod affinity and topology spread, from the
+ * operator's caches. It adds the *assumed* Pods, which are being created and may not be cached yet.
+ * Create one for each decision. The costly counts are shared by all instances (`SharedCounts`).
+ */
 export class CachedCluster implements SeenCluster {
   readonly #world: Caches;
   readonly #assumed: () => Iterable<Pod>;
   #comingTo: ReadonlyMap<string | undefined, readonly Pod[]> | undefined;
   #hasAvoiding: boolean | undefined;
 
-  /** `assumed` returns the Pods that are being created and may not be in the cache yet. */
   constructor(world: Caches, assumed: () => Iterable<Pod>) {
     this.#world = world;
     this.#assumed = assumed;
@@ -67,8 +70,8 @@ export class CachedCluster implements SeenCluster {
 
   /** Returns where a Pod counts, or undefined if it does not. */
   countedAt(counter: PodCounter, pod: Pod, read = readSeenPod): Counted | undefined {
-    const counts = counter.countsLostPods ? isPlaced(pod) : this.#isPresent(pod);
-    const node = counts ? this.node(agentOfPod(pod) ?? '') : undefined;
+    const isCounted = counter.countsLostPods ? isPlaced(pod) : this.#isPresent(pod);
+    const node = isCounted ? this.node(agentOfPod(pod) ?? '') : undefined;
     if (node === undefined) return undefined;
     const topologyKeys = counter.topologyKeysOf(read(pod), node, this);
     return topologyKeys.length === 0 ? undefined : { topologyKeys, node };
@@ -105,15 +108,19 @@ export class CachedCluster implements SeenCluster {
 
   domainRank(node: string, device: string): readonly number[] {
     if (!this.#world.topologyLevels?.length) return [];
-    return (sharedCountsOf(this.#world).room ??= new DomainRoom(this.#world)).rankOf(node, device);
+    const shared = sharedCountsOf(this.#world);
+    shared.room ??= new DomainRoom(this.#world);
+    return shared.room.rankOf(node, device);
   }
 
   scarceDevices(): ScarceDevices {
-    return (sharedCountsOf(this.#world).scarce ??= decideScarceDevices(
+    const shared = sharedCountsOf(this.#world);
+    shared.scarce ??= decideScarceDevices(
       this.#world.nodes
         .list()
         .map((node) => ({ name: node.metadata.name, capacity: nodeCapacity(node) })),
-    ));
+    );
+    return shared.scarce;
   }
 
   /**
@@ -180,6 +187,7 @@ function followCaches(world: Caches): SharedCounts {
   world.nodes.track((before, after) => {
     if (differ(before, after, nodeCapacity)) shared.scarce = undefined;
     if (!differ(before, after, (node) => [seenNodeOf(node), isNodeReady(node)])) return;
+    // The node's domains or readiness may have changed, so count the domains and its Pods again.
     shared.domains.clear();
     const name = (after ?? before)?.metadata.name ?? '';
     for (const pod of world.pods.byIndex('node', name)) pods.put(pod);

@@ -64,15 +64,18 @@ export function readPlacement({ metadata, spec }: PodLike, namespace: string): P
   };
 }
 
+/** Returns the first field that has more terms than Mezzo reads. Such a Pod is placed nowhere. */
 function overfullFieldOf({ affinity, topologySpreadConstraints }: PodRules): string | undefined {
-  const [near, apart] = [affinity?.podAffinity, affinity?.podAntiAffinity];
+  const near = affinity?.podAffinity;
+  const apart = affinity?.podAntiAffinity;
   if (near?.requiredDuringSchedulingIgnoredDuringExecution?.[MAX_POD_TERMS]) return 'podAffinity';
   if (apart?.requiredDuringSchedulingIgnoredDuringExecution?.[MAX_POD_TERMS])
     return 'podAntiAffinity';
-  return topologySpreadConstraints?.[MAX_POD_TERMS] && 'topologySpreadConstraints';
+  return topologySpreadConstraints?.[MAX_POD_TERMS] ? 'topologySpreadConstraints' : undefined;
 }
 
 function isEmpty({ preferred, os, nodeAffinity, ...asked }: PodPlacement): boolean {
+  // Every Pod has a namespace, so that field is replaced by an empty one.
   const lists = { ...asked, ...preferred, namespace: {} };
   return (
     os === undefined &&

@@ -5,7 +5,7 @@ import { avoiding, matchingAll, termMatchesPod } from './podCounter.ts';
 import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
 import { TopologyCounts } from './topologyCounts.ts';
 
-/** Equal tasks may have separate task groups, such as the successor and the extra instance of an update. */
+/** Compares by value, because equal tasks may be in separate task groups, for example in an update. */
 const isAlike = (left: PodPlacement, right: PodPlacement): boolean =>
   left === right ||
   (equalJson(left.labels, right.labels) && equalJson(left.podAffinity, right.podAffinity));
@@ -38,6 +38,7 @@ export class PodAffinity {
 
   /** Updates the counts after another Pod was added (`by` = 1) or removed (`by` = -1). */
   change(pod: SeenPod, by: 1 | -1): void {
+    // A nominated Pod has only held room, and may never start. Only its equals may rely on it.
     if (this.#affinityCounts && (!pod.isNominated || isAlike(pod.placement, this.#placement)))
       this.#affinityCounts.change(pod, by);
     for (const counts of this.#antiAffinityCounts) counts.change(pod, by);

@@ -1,3 +1,7 @@
+// Builds the `PodCounter`s for Pod affinity and anti-affinity. A counter says which Pods a rule counts
+// in each topology domain. Its `lookups` are queries of an index that find these Pods without reading
+// all Pods, and counters with an equal `shape` share their counts.
+
 import { selects } from '../../../../common/model/labelSelector.ts';
 import type {
   LabelSelector,
@@ -24,7 +28,7 @@ export function termMatchesPod(term: Selection, pod: Neighbour, cluster: Namespa
 /** Stands for every namespace or label in the values of an index. */
 export const ANY = '*';
 
-/** Any one label finds all selected Pods, and each label that is tried costs an index of all Pods. */
+/** One label is enough to find all selected Pods. More may find fewer others, but each needs an index. */
 const MAX_LOOKUP_LABELS = 4;
 
 /** Returns some labels that a selected Pod must have, each with its allowed values. */
@@ -59,9 +63,9 @@ export function matchingAll(terms: readonly PodTerm[], countsLostPods = false): 
 }
 
 /**
- * Returns the values under which the index `avoids` lists a Pod with these anti-affinity terms:
- * `ANY`, and for each term its namespace with one label that it requires. Several namespaces count
- * as `ANY`, because there would be a value for each pair of a namespace and a label's value.
+ * The index `avoids` finds the Pods whose anti-affinity may select a new Pod. This function returns the
+ * values under which it lists a Pod with these terms: `ANY`, and for each term its namespace with one
+ * label that it requires, such as `shop app=web`. Several namespaces count as `ANY`, to limit the pairs.
  */
 export const avoidedValues = (terms: readonly PodTerm[]): readonly string[] => [
   ANY,

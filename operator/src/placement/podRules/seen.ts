@@ -1,3 +1,6 @@
+// The types through which the placement rules of a Pod's spec, such as affinity and topology spread,
+// see the cluster. A *domain* is one value of a topology key, such as one zone.
+
 import type { PodPlacement, PodTerm } from '../../../../common/model/podPlacement.ts';
 import type { Taint } from '../../../../common/model/taints.ts';
 import type { CommonSize } from '../commonSizes.ts';

@@ -96,6 +96,7 @@ function counterOf({ rule, placement: { namespace }, topology }: Constraint): Po
   };
 }
 
+/** One spread constraint, with the number of matching Pods in each of its domains. */
 class CountedRule {
   readonly topologyKey: string;
   readonly #rule: SpreadRule;
@@ -103,6 +104,7 @@ class CountedRule {
   readonly #own: number;
   readonly #domains: number;
   readonly #counts: TopologyCounts;
+  /** Caches the count of the emptiest domain. */
   #least: number | undefined;
 
   constructor(constraint: Constraint, cluster: SeenCluster) {

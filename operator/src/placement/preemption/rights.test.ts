@@ -15,13 +15,9 @@ import {
 import { booksOf, reclaiming, tasksOf } from '../../../../test/support/shareBooks.ts';
 import { wordsOf } from '../../../../test/support/waits.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import {
-  isOvertaken,
-  mayUseAccumulated,
-  precedes,
-  type Reclaimers,
-  wouldBeReclaimed,
-} from '../accumulation/rules.ts';
+import { isOvertaken } from '../accumulation/isOvertaken.ts';
+import { mayUseAccumulated, precedes } from '../accumulation/rules.ts';
+import { type Reclaimers, wouldBeReclaimed } from '../accumulation/wouldBeReclaimed.ts';
 import { decidePreemption } from './decidePreemption.ts';
 import { hasVictims } from './hasVictims.ts';
 import { keepsSuccessorFromTier } from './protection.ts';

@@ -45,7 +45,7 @@
 
 - name: neverOvertaken
   bug: a large task never gathers room, however often small tasks overtake it
-  file: placement/accumulation/rules.ts
+  file: placement/accumulation/isOvertaken.ts
   text: '!hasStarted || rank.tier === ''revocable'''
   replacement: '!hasStarted || rank.tier !== ''revocable'''
   scenario: sharing
@@ -124,7 +124,7 @@
 - name: holdsEvenOutTheSkew
   bug: a task keeps its spread constraint only thanks to tasks that still wait for their victims
   file: placement/matcher.ts
-  text: '!this.#isTooEarly(task, host.agent.id) &&'
+  text: 'if (this.#spreadsOnlyWithHolders(task, host.agent.id)) return false;'
   replacement: ''
   scenario: wakes
   seed: 6

@@ -5,7 +5,7 @@ import { min, sumOf } from '../../../../../common/model/resources.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
 import { formatResources } from '../../../../../common/schema/quantity.ts';
 import { compareTimes } from '../../../placement/accumulation/decidePlaces.ts';
-import { isOvertaken } from '../../../placement/accumulation/rules.ts';
+import { isOvertaken } from '../../../placement/accumulation/isOvertaken.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
 import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
 import { RECHECK_MS } from '../../../tasks/dryRunTimes.ts';

@@ -6,8 +6,11 @@
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { lazy, memoize } from '../../../../../common/model/memo.ts';
 import type { PlacesInput } from '../../../placement/accumulation/decidePlaces.ts';
-import type { Reclaimers } from '../../../placement/accumulation/rules.ts';
-import { rightsAsWhole, wouldBeReclaimed } from '../../../placement/accumulation/rules.ts';
+import type { Reclaimers } from '../../../placement/accumulation/wouldBeReclaimed.ts';
+import {
+  rightsAsWhole,
+  wouldBeReclaimed,
+} from '../../../placement/accumulation/wouldBeReclaimed.ts';
 import type { PreemptionState } from '../../../placement/preemption/state.ts';
 import type { Terms } from '../../../placement/preemption/terms.ts';
 import { isOfFramework } from '../../../tasks/jobOfPod.ts';
