@@ -112,15 +112,15 @@ export function updateCausesInMessage(message: string): readonly StoredUpdateCau
   return [{ code: 'Failed', detail }, { code }];
 }
 
-/** Reads `status.after.cause` of 0.7.0, or the annotation `mezzo.dev/skip-cause`, which has no code. */
-export function skipInText(text: string): Skip {
+/** Reads the text of a skip that 0.7.0 has stored without a code. */
+function skipInText(text: string): Skip {
   if (/^\S+ was suspended$/.test(text)) return { code: 'Suspended', text };
   const [, deleted] = /; (\S{1,40}) was deleted$/.exec(text) ?? [];
   if (deleted !== undefined) return { code: `ParentDeleted:${deleted}`, text };
   return { code: / waited (longer than|for parents)/.test(text) ? 'WaitedTooLong' : 'Other', text };
 }
 
-/** Returns the cause of the skip in `status.after`, whichever release has stored it. */
+/** Returns the cause of a skip, whichever release has stored it. */
 export function storedSkip(
   after: { readonly cause?: string | undefined; readonly causeCode?: string | undefined } = {},
 ): Skip | undefined {

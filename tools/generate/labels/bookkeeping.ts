@@ -121,6 +121,7 @@ export const BOOKKEEPING: KeySection = {
     ['origin', RUN, 'The manual run that this run depends on.'],
     ['run-for', RUN, 'The time that a manual run works for.'],
     ['skip-cause', RUN, 'Why the run was skipped.'],
+    ['skip-code', RUN, 'The code of that cause.'],
     ['parameter-fault', RUN, 'Why the run lacks a parameter.'],
     [
       'change-cause-at',

@@ -47,7 +47,10 @@ export const TENANT_KEYS: Readonly<Record<string, Values>> = {
   ...each('overlap', of('true')),
   ...each('intent', of('kill', 'preempt', 'restart')),
   ...each('kill-cause', of('ScaledDown', 'DeletedByOthers', 'AgentUnreachable')),
-  ...each('kill-reason skip-cause parameter-fault changed-by taken-over-from', of('forged')),
+  ...each(
+    'kill-reason skip-cause skip-code parameter-fault changed-by taken-over-from',
+    of('forged'),
+  ),
   ...each('ended-first program-ended killing', of('main', 'task')),
   ...each('acknowledged acknowledged-health', of('TASK_FINISHED')),
   ...each('task-info task-group executor-info volumes applied processes', of('[]', '{}', '[')),

@@ -1,4 +1,4 @@
-import { skipInText } from '../../../../../common/explain/storedPhrases.ts';
+import { storedSkip } from '../../../../../common/explain/storedPhrases.ts';
 import type { Skip } from '../../../../../common/model/causes/jobCause.ts';
 import {
   candidatesFor,
@@ -16,11 +16,13 @@ export type ParentRecord = AfterStatus['parents'][number];
 
 /** On a run that its CronJob created only to record a skip: the cause. A retry overrides it. */
 export const SKIP_CAUSE = 'mezzo.dev/skip-cause';
+/** The `SkipCode` of that cause. */
+export const SKIP_CODE = 'mezzo.dev/skip-code';
 
 /** Returns the cause in the annotation `SKIP_CAUSE`. */
 export function skipByCronJob({ metadata }: Pick<JobObject, 'metadata'>): Skip | undefined {
-  const text = metadata.annotations?.[SKIP_CAUSE];
-  return text === undefined ? undefined : skipInText(text);
+  const { [SKIP_CAUSE]: cause, [SKIP_CODE]: causeCode } = metadata.annotations ?? {};
+  return storedSkip({ cause, causeCode });
 }
 
 /** True for a run that its CronJob has skipped without waiting for the end of its parents. */

@@ -1,5 +1,4 @@
 import { expect, test } from '@jest/globals';
-import { skipInText } from '../../../../../common/explain/storedPhrases.ts';
 import type { AdhocJobObject, CronJobObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { decideFollower } from './follower.ts';
 import type { RoundParent } from './rounds.ts';
@@ -41,19 +40,16 @@ test.each([
   ['Suspended', { suspend: true }, 1, undefined],
   ['WaitedTooLong', {}, 1, 60],
   ['WaitedTooLong', {}, 101, undefined],
-])(
-  'the text of a skip gives the code %s, with %j and %i rounds',
-  (code, spec, count, timeoutSeconds) => {
-    const cron = { metadata: { name: 'c' }, spec } as CronJobObject;
-    const metadata = { name: 'a-1', creationTimestamp: '1970-01-01T00:00:00Z' };
-    const ended = { ...ENDED, run: { ...run, metadata } };
-    const parents =
-      'suspend' in spec ? [ended] : [ended, { ...COMING, entry: { job: 'b', timeoutSeconds } }];
-    const rounds = Array.from({ length: count }, (_, atMs) => ({
-      round: { kind: 'scheduled' as const, atMs },
-      parents,
-    }));
-    const { create } = decideFollower({ cron, rounds, runs: [], nowMs: 300_000 });
-    expect(create.map(({ skip = '' }) => skipInText(skip).code)).toEqual([code]);
-  },
-);
+])('a skip has the code %s, with %j and %i rounds', (code, spec, count, timeoutSeconds) => {
+  const cron = { metadata: { name: 'c' }, spec } as CronJobObject;
+  const metadata = { name: 'a-1', creationTimestamp: '1970-01-01T00:00:00Z' };
+  const ended = { ...ENDED, run: { ...run, metadata } };
+  const parents =
+    'suspend' in spec ? [ended] : [ended, { ...COMING, entry: { job: 'b', timeoutSeconds } }];
+  const rounds = Array.from({ length: count }, (_, atMs) => ({
+    round: { kind: 'scheduled' as const, atMs },
+    parents,
+  }));
+  const { create } = decideFollower({ cron, rounds, runs: [], nowMs: 300_000 });
+  expect(create.map(({ skip }) => skip?.code)).toEqual([code]);
+});

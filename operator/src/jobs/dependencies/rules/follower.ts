@@ -1,3 +1,4 @@
+import type { Skip } from '../../../../../common/model/causes/jobCause.ts';
 import { isCleanUp } from '../../../../../common/model/dependencies/linkedJob.ts';
 import { roundText } from '../../../../../common/model/dependencies/round.ts';
 import { parseTime } from '../../../../../common/model/timestamps.ts';
@@ -16,12 +17,9 @@ export interface FollowerInput {
   readonly nowMs: number;
 }
 
-/**
- * A run to create. With `skip` it starts no task, and passes that cause to its descendants.
- * The run stores only this text, so `skipInText` must recognize a suspension and a wait that was too long.
- */
+/** A run to create. With `skip` it starts no task, and passes that cause to its descendants. */
 export interface DueRun extends OpenRound {
-  readonly skip?: string;
+  readonly skip?: Skip;
 }
 
 export interface FollowerDecision {
@@ -62,7 +60,9 @@ export function decideFollower(input: FollowerInput): FollowerDecision {
       .slice(0, -max)
       .map((open) => ({
         ...open,
-        skip: `more than ${max} runs of ${input.cron.metadata.name} waited for parents`,
+        skip: waitedTooLong(
+          `more than ${max} runs of ${input.cron.metadata.name} waited for parents`,
+        ),
       })),
   );
   const outcome = resolveCollision(input, due.scheduled);
@@ -90,18 +90,22 @@ const deadlineMs = ({ parents }: OpenRound, parent: RoundParent): number =>
       (parent.entry.timeoutSeconds ?? Infinity) * 1000
     : Infinity;
 
-const suspensionOf = (cron: string): string => `${cron} was suspended`;
+const suspensionOf = (cron: string): Skip => ({ code: 'Suspended', text: `${cron} was suspended` });
+const waitedTooLong = (text: string): Skip => ({ code: 'WaitedTooLong', text });
+const otherSkip = (text: string): Skip => ({ code: 'Other', text });
 
-function whyTimedOut({ cron, nowMs }: FollowerInput, open: OpenRound): string | undefined {
+function whyTimedOut({ cron, nowMs }: FollowerInput, open: OpenRound): Skip | undefined {
   const late = open.parents.find((parent) => deadlineMs(open, parent) <= nowMs)?.entry;
   if (late !== undefined && cron.spec.suspend === true) return suspensionOf(cron.metadata.name);
   return (
     late &&
-    `${cron.metadata.name} waited longer than timeoutSeconds (${late.timeoutSeconds}) for ${late.job}`
+    waitedTooLong(
+      `${cron.metadata.name} waited longer than timeoutSeconds (${late.timeoutSeconds}) for ${late.job}`,
+    )
   );
 }
 
-function whySkipped(input: FollowerInput, open: OpenRound): string | undefined {
+function whySkipped(input: FollowerInput, open: OpenRound): Skip | undefined {
   const { metadata, spec } = input.cron;
   const { round, parents } = open;
   if (spec.suspend === true) return suspensionOf(metadata.name);
@@ -110,22 +114,28 @@ function whySkipped(input: FollowerInput, open: OpenRound): string | undefined {
   );
   if (missed?.isSuspended === true && round.kind === 'scheduled')
     return suspensionOf(missed.entry.job);
-  if (missed !== undefined) return `${missed.entry.job} has no run for ${roundText(round)}`;
-  if (round.kind === 'manual') return open.others?.find((other) => other.kind === 'unmet')?.cause;
+  if (missed !== undefined)
+    return otherSkip(`${missed.entry.job} has no run for ${roundText(round)}`);
+  if (round.kind === 'manual') {
+    const unmet = open.others?.find((other) => other.kind === 'unmet');
+    return unmet && otherSkip(unmet.cause);
+  }
   return hasFailedParent(open) ? undefined : whyLate(input, open);
 }
 
 function whyLate(
   { cron: { metadata, spec }, nowMs }: FollowerInput,
   { parents }: OpenRound,
-): string | undefined {
+): Skip | undefined {
   // The end of a deleted run is unknown.
   const ends = timesOf(parents.map(({ run }) => run?.status?.finishedAt));
   const lateMs = ends.length === 0 ? 0 : nowMs - Math.max(...ends);
   const late = `${metadata.name} could not start in time after its parents`;
   if (lateMs > (spec.startingDeadlineSeconds ?? Infinity) * 1000)
-    return `${late} (spec.startingDeadlineSeconds)`;
-  return spec.catchUp === 'Skip' && lateMs > ON_TIME_MS ? `${late} (spec.catchUp Skip)` : undefined;
+    return otherSkip(`${late} (spec.startingDeadlineSeconds)`);
+  return spec.catchUp === 'Skip' && lateMs > ON_TIME_MS
+    ? otherSkip(`${late} (spec.catchUp Skip)`)
+    : undefined;
 }
 
 function resolveCollision(
@@ -145,14 +155,14 @@ function resolveCollision(
   const queues = collisionPolicy === 'CancelNew' && (spec.catchUp === 'All' || isCleanUp({ spec }));
   const active = live.find(({ state }) => state === 'active');
   if (collisionPolicy === 'CancelNew' && !queues && active !== undefined) {
-    const skip = `${active.id} was still active (spec.collisionPolicy CancelNew)`;
+    const skip = otherSkip(`${active.id} was still active (spec.collisionPolicy CancelNew)`);
     return { create: due.map((open) => ({ ...open, skip })), kill: [], queued: [] };
   }
   const kept = due.slice(queues ? -maxCatchUpRuns : -1);
-  const skip = queues
+  const text = queues
     ? `more than spec.maxCatchUpRuns (${maxCatchUpRuns}) runs of ${metadata.name} were queued`
     : `a later run of ${metadata.name} was due too`;
-  const dropped = due.slice(0, -kept.length).map((open) => ({ ...open, skip }));
+  const dropped = due.slice(0, -kept.length).map((open) => ({ ...open, skip: otherSkip(text) }));
   const starts = live.length === 0 ? 1 : 0;
   return { create: [...dropped, ...kept.slice(0, starts)], kill, queued: kept.slice(starts) };
 }

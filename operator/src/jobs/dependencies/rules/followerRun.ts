@@ -3,7 +3,7 @@ import { PARAMETER_FAULT } from '../../../../../common/model/dependencies/repair
 import { roundAnnotations, runNameIn } from '../../../../../common/model/dependencies/round.ts';
 import { MAX_PARAMETERS, runParameters } from '../../../../../common/model/runParameters.ts';
 import type { AdhocJobObject, CronJobObject } from '../../../../../common/schema/mezzoKinds.ts';
-import { SKIP_CAUSE } from './attempts.ts';
+import { SKIP_CAUSE, SKIP_CODE } from './attempts.ts';
 import type { DueRun } from './follower.ts';
 import { firstFew } from './gate.ts';
 import { inheritedValues } from './owedRuns.ts';
@@ -25,7 +25,7 @@ export function followerRun(
   );
   const parameters = runParameters(cron.spec, inheritedValues(cron, due));
   const fault = parameterFault(cron, parameters);
-  const cause = skip ?? fault;
+  const cause = skip?.text ?? fault;
   return {
     ...plain,
     metadata: {
@@ -34,7 +34,7 @@ export function followerRun(
       annotations: {
         ...roundAnnotations(round),
         ...(fault === undefined ? {} : { [PARAMETER_FAULT]: fault }),
-        ...(cause === undefined ? {} : { [SKIP_CAUSE]: cause }),
+        ...(cause === undefined ? {} : { [SKIP_CAUSE]: cause, [SKIP_CODE]: skip?.code ?? 'Other' }),
       },
     },
     spec: {
