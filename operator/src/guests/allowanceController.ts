@@ -23,16 +23,26 @@ export const ALLOWANCES_KEPT_MS = 3_600_000;
 
 const DONE: WorkResult = { kind: 'awaitChange' };
 
-/** Stores what the guests of a namespace have in a role when that role closes. */
+/**
+ * A role *closes* to a namespace when that namespace may no longer use it. The guests that run
+ * there already should survive, so each of their owners gets an *allowance* for the Pods that it
+ * has.
+ *
+ * This controller stores the allowances of one namespace in one role as a PodSet without Pods,
+ * whose key it reconciles. It deletes that record when the role opens again, or long after the last
+ * Pod.
+ */
 export function createAllowanceController({ world, kube, clock }: ReadTools): Controller {
   const unusedSinceMs = new Map<string, number>();
   const records = () => world.podSets.list().filter(isAllowanceRecord);
 
   async function grant(key: string): Promise<WorkResult> {
-    // The first revised Pod starts this reconcile, and the others are revised in the same step.
+    // The cache marks the Pods of a closed role one by one. The first starts this reconcile, so it
+    // waits for the others.
     await nextSlice(clock);
     const pods = world.pods.byIndex(IN_CLOSED_ROLE, key);
-    const [role, allowances] = [pods[0]?.guest?.closed?.role, decideAllowances(pods)];
+    const role = pods[0]?.guest?.closed?.role;
+    const allowances = decideAllowances(pods);
     if (role === undefined || allowances.length === 0) return DONE;
     const { namespace, name } = parseKey(key);
     const tier = highestTierOf(pods.map(taskViewOf)) ?? 'preemptible';
@@ -47,7 +57,8 @@ export function createAllowanceController({ world, kube, clock }: ReadTools): Co
   }
 
   async function reconcile(key: string): Promise<WorkResult> {
-    const [record, nowMs] = [world.podSets.get(parseKey(key)), clock.nowMs()];
+    const record = world.podSets.get(parseKey(key));
+    const nowMs = clock.nowMs();
     const sinceMs = unusedSinceMs.get(key) ?? nowMs;
     unusedSinceMs.delete(key);
     if (record === undefined) return await grant(key);
@@ -68,7 +79,9 @@ export function createAllowanceController({ world, kube, clock }: ReadTools): Co
         const [before = [], after = []] = versionsIn(event).map(
           (pod) => pod && closedRoleKeysOf(pod),
         );
-        return before[1] === after[1] ? [] : [before[0] ?? [], after[0] ?? []].flat();
+        const [recordBefore, ownerBefore] = before;
+        const [recordAfter, ownerAfter] = after;
+        return ownerBefore === ownerAfter ? [] : [recordBefore ?? [], recordAfter ?? []].flat();
       }),
       watch(world.podSets, ({ object }) =>
         isAllowanceRecord(object) ? [cacheKey(object.metadata)] : [],

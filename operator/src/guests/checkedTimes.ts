@@ -15,8 +15,9 @@ import { boundMsOf, isUnadmitted } from './rules/unchecked.ts';
 const Stored = z.record(z.string(), z.tuple([z.number(), z.number()]));
 
 interface Times {
+  /** When a leader first saw the namespace's label. */
   readonly since: number;
-  /** As the former leader left it. */
+  /** The former leader has checked the Pods that were bound up to this time. */
   readonly checked: number;
   /** The latest binding that this leader has seen. */
   latest: number;
@@ -27,9 +28,13 @@ type Options = NoteTools & Pick<GuestTools, 'world' | 'clock'>;
 const secondsOf = (ms: number): number => Math.floor(ms / 1000);
 
 /**
- * Tells the Pods that have missed the gate from those that are older than their namespace's label, and
- * from those that a former leader has checked. So neither a label nor a lowered Quota stops a Pod.
- * Guarantees: if the ConfigMap is missing or damaged, as at an upgrade, all present Pods count as older.
+ * A Pod that has a node but no admission may have started during an outage of the gate, so it must
+ * be checked against its role's limits, once. This class says which Pods still need that check. It
+ * leaves out the Pods that are older than their namespace's label `mezzo.dev/admit`, and those that
+ * a former leader has checked. Otherwise adding the label, or lowering a Quota, would stop running
+ * Pods. A ConfigMap passes the times on to the next leader.
+ * Guarantees: if the ConfigMap is missing or damaged, as at an upgrade, all present Pods count as
+ * older.
  */
 export class CheckedTimes {
   readonly #options: Options;
@@ -76,12 +81,12 @@ export class CheckedTimes {
     return secondsOf(boundMsOf(pod)) > times.checked;
   }
 
-  /** Stores that all noted Pods are checked, except that the next leader must check `open` again. */
-  async save(open: readonly Pod[]): Promise<void> {
+  /** Stores that all noted Pods are checked, except that the next leader must check `unfinished` again. */
+  async save(unfinished: readonly Pod[]): Promise<void> {
     if (this.#times === undefined) return;
-    const openIn = Map.groupBy(open.filter(isUnadmitted), (pod) => this.#timesOf(pod));
+    const unfinishedIn = Map.groupBy(unfinished.filter(isUnadmitted), (pod) => this.#timesOf(pod));
     const entries = Array.from(this.#times, ([uid, times]) => {
-      const until = (openIn.get(times) ?? []).reduce(
+      const until = (unfinishedIn.get(times) ?? []).reduce(
         (first, pod) => Math.min(first, secondsOf(boundMsOf(pod)) - 1),
         times.latest,
       );
@@ -92,7 +97,8 @@ export class CheckedTimes {
     if (this.isSaved) return;
     try {
       await writeNote(this.#options, 'mezzo', { namespaces: text });
-      [this.#written, this.isSaved] = [text, true];
+      this.#written = text;
+      this.isSaved = true;
     } catch (error) {
       this.#warn(error);
     }

@@ -45,6 +45,10 @@ export interface GuestFacts extends ReadingFacts {
   readonly namesTier?: boolean;
   readonly ownsPods?: boolean;
   readonly tenancy: () => Tenancy;
+  /**
+   * A role is *closed* to a namespace that may no longer use it. An owner that ran there before keeps
+   * an *allowance*, and the role still pays for the Pods that this allowance *covers*.
+   */
   readonly allowances: AllowanceFacts;
   /** The Pod that owns this Pod, or its controller. */
   readonly parent: Pod | undefined;
@@ -57,40 +61,53 @@ export interface GuestFacts extends ReadingFacts {
 type Terms = Pick<Guest, 'role' | 'tier' | 'priority'>;
 
 /**
- * Returns the terms of a Pod that Mezzo did not create; undefined if no role pays for it.
- * Guarantees: only a bound Pod is evictable, and only if Mezzo admitted it or gates its namespace.
+ * Returns the *terms* of a Pod that Mezzo did not create: its role, tier, priority, PodSet and
+ * gang, and whether it waits or may be evicted. Returns undefined if no role pays for the Pod.
+ *
+ * A *managed* Pod is gated, admitted, or in a namespace that Mezzo gates. Any other Pod is only
+ * counted in its role, as production. A Pod keeps the terms of its admission, whatever its labels
+ * say later.
+ * Guarantees: only a managed Pod that is bound is evictable.
  */
 export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
-  const [isGated, admitted] = [hasAdmissionGate(pod), admittedAsOf(pod)];
+  const isGated = hasAdmissionGate(pod);
+  const admitted = admittedAsOf(pod);
   const isManaged = isGated || admitted !== undefined || isTakenOver(pod, facts);
   if (!isManaged && !facts.admits && facts.namespaceRole === undefined) return undefined;
+  // What Mezzo has read of the Pod's owner, which may name a queue, a priority or a gang.
   const reading = decideReading(pod, facts);
   const settings = withPriorityClass(pod, readSettings(pod, reading), { ...facts, reading });
   const decided = admitted
     ? decideAdmitted(pod, admitted, { ...facts, reading })
     : decideTerms(pod, settings, { ...facts, reading, isManaged, isGated });
-  const { role, tier, priority: own, fault, closed } = decided;
+  const { role, tier, priority: namedPriority, fault, closed } = decided;
+  const followsSettings = isManaged && !fault;
   const priority =
-    own === 0 && isManaged && !fault ? defaultPriority(pod, settings, tier, facts) : own;
-  // A rollout may change the PriorityClass, and its Pods must still take each other's place.
-  const terms = { role, tier, priority: controllerOf(pod) === undefined ? priority : own };
+    namedPriority === 0 && followsSettings
+      ? defaultPriority(pod, settings, tier, facts)
+      : namedPriority;
+  // The PriorityClass does not separate the PodSets of a controller. A rollout may change the class,
+  // and the new Pods must still take the place of the old ones.
+  const terms = {
+    role,
+    tier,
+    priority: controllerOf(pod) === undefined ? priority : namedPriority,
+  };
   const joinsGang = isInGang(pod) && !hasOtherScheduler(pod);
   return {
     role,
     tier,
     priority,
-    ...stakeFields(settings, tier, facts),
+    ...rankFields(settings, tier, facts),
     owner: ownerOf(pod, reading),
     ...(reading && { reading }),
     set: admitted?.set ?? setNameOf(pod, terms, gangOf(pod, settings, facts)),
     instance: admitted?.instance ?? ordinalOf(pod, reading) ?? NO_INSTANCE,
-    isWaiting: isGated || (isManaged && !fault && lacksRoom(pod, admitted)),
+    isWaiting: isGated || (followsSettings && lacksRoom(pod, admitted)),
     admittedAtMs: admitted && parseTime(admitted.at),
     hasOwnNode: facts.hasOwnNode,
     ...ungatedMark(pod, facts),
-    ...(isManaged && !fault && hasNode(pod)
-      ? evictability(pod, tier, facts)
-      : { isEvictable: false }),
+    ...(followsSettings && hasNode(pod) ? evictability(pod, tier, facts) : { isEvictable: false }),
     ...(!isManaged && { isOnlyCounted: true }),
     isLost: facts.isNodeDown && pod.metadata.deletionTimestamp !== undefined,
     pools: settings.pools,
@@ -107,20 +124,22 @@ const isTakenOver = (pod: Pod, { admits, admitsSinceMs = -1 }: GuestFacts): bool
 const ownerOf = (pod: Pod, reading: Guest['reading']): Guest['owner'] =>
   reading?.member?.owner ?? guestOwnerOf(pod);
 
-const stakeFields = (
-  settings: Settings,
+/** Returns the optional fields that bear on the Pod's rank and protection. */
+function rankFields(
+  { tier: namedTier, classPriority }: Settings,
   tier: Terms['tier'],
   { namesTier, ownsPods }: GuestFacts,
-): Pick<Guest, 'isTierNamed' | 'ownsPods' | 'classPriority'> => ({
-  ...(settings.classPriority !== undefined && { classPriority: settings.classPriority }),
-  ...((settings.tier !== undefined ||
-    tier === 'revocable' ||
-    (namesTier && tier === 'preemptible')) && {
-    isTierNamed: true,
-  }),
-  ...(ownsPods && { ownsPods }),
-});
+): Pick<Guest, 'isTierNamed' | 'ownsPods' | 'classPriority'> {
+  const isTierNamed =
+    namedTier !== undefined || tier === 'revocable' || (namesTier && tier === 'preemptible');
+  return {
+    ...(classPriority !== undefined && { classPriority }),
+    ...(isTierNamed && { isTierNamed }),
+    ...(ownsPods && { ownsPods }),
+  };
+}
 
+/** Marks a Pod whose gate another client has removed. */
 const ungatedMark = (pod: Pod, { hadGate }: GuestFacts): Pick<Guest, 'isUngated'> =>
   hadGate && !hasAdmissionGate(pod) && admittedAsOf(pod) === undefined ? { isUngated: true } : {};
 
@@ -132,8 +151,9 @@ const lacksRoom = (pod: Pod, admitted: AdmittedAs | undefined): boolean =>
   !(admitted && pod.metadata.annotations?.[ANNOTATION.agent]);
 
 /**
- * Mezzo's own setting takes precedence, even if it is 0. A protected database that is not production
- * ranks just above its PriorityClass, so that the stateless Pods of its role make room for it.
+ * Derives the priority from the PriorityClass, unless Mezzo's own setting says 0. A protected
+ * database that is not production ranks just above its class, so that the stateless Pods of its
+ * role make room for it.
  */
 function defaultPriority(
   pod: Pod,
@@ -155,59 +175,70 @@ const payerFacts = ({ metadata }: Pod, { tenancy }: GuestFacts): PayerFacts => (
 type Decided = Terms & Pick<Guest, 'fault' | 'closed'>;
 type TermFacts = GuestFacts & { readonly isGated: boolean; readonly isManaged: boolean };
 
+/** Returns the recorded terms. Only the role can change, if the namespace may no longer use it. */
 function decideAdmitted(
   pod: Pod,
   { role: recorded, tier, priority }: AdmittedAs,
   facts: GuestFacts,
 ): Decided {
-  const [payers, role] = [payerFacts(pod, facts), rolePath(recorded)];
+  const payers = payerFacts(pod, facts);
+  const role = rolePath(recorded);
   if (!isClosed(role, payers)) return { role: decidePayer(role, payers), tier, priority };
-  const claim = { role, tier, owner: ownerOf(pod, facts.reading) };
-  const closed = { role, isCovered: isCovered(pod, claim, facts.allowances) };
+  const charge = { role, tier, owner: ownerOf(pod, facts.reading) };
+  const closed = { role, isCovered: isCovered(pod, charge, facts.allowances) };
   return { role: closed.isCovered ? role : defaultPayer(payers), tier, priority, closed };
 }
 
 /**
- * The first valid role applies: the Pod's, its queue's, its parent's, its namespace's, or `*`. A closed
- * role is valid for a Pod that an allowance covers.
+ * Decides the terms of a Pod that is not admitted. The first valid role applies: the Pod's, its Kueue
+ * queue's, its parent's, its namespace's, or `*`. If the first choice is invalid, the Pod has a fault.
  */
 function decideTerms(pod: Pod, settings: Settings, facts: TermFacts): Decided {
   const payers = payerFacts(pod, facts);
-  const named = (name: string | undefined, by: 'Pod' | 'namespace') =>
+  const check = (name: string | undefined, by: 'Pod' | 'namespace') =>
     name === undefined ? undefined : decideRole({ name, by }, payers);
-  const own = [named(settings.role, 'Pod'), decideQueueRole(pod, facts, payers)];
-  const inherited = named(facts.parent && chargedTaskOf(facts.parent)?.role, 'Pod');
-  // A parent may still run in a role that has closed. Its new Pods then take a given role.
+  const ofPod = check(settings.role, 'Pod');
+  const ofQueue = decideQueueRole(pod, facts, payers);
+  const ofParent = check(facts.parent && chargedTaskOf(facts.parent)?.role, 'Pod');
+  // A parent may still run in a role that has closed. That is no fault of its new Pods.
   const verdicts = [
-    ...own,
-    inherited?.ok ? inherited : undefined,
-    named(facts.namespaceRole, 'namespace'),
+    ofPod,
+    ofQueue,
+    ofParent?.ok ? ofParent : undefined,
+    check(facts.namespaceRole, 'namespace'),
   ].filter((verdict) => verdict !== undefined);
   const role = verdicts.find((verdict) => verdict.ok)?.value ?? defaultPayer(payers);
   const fault = verdicts[0]?.ok === false ? verdicts[0].refusal : undefined;
   const terms = termsIn(pod, settings, facts, { role, fault });
-  const first = own[0] ?? own[1] ?? inherited;
-  const closed = first?.ok === false ? first.refusal.closed : undefined;
+  const wanted = ofPod ?? ofQueue ?? ofParent;
+  const closed = wanted?.ok === false ? wanted.refusal.closed : undefined;
   if (closed === undefined) return terms;
-  const kept = termsIn(pod, settings, facts, { role: closed });
-  const claim = { role: closed, tier: kept.tier, owner: ownerOf(pod, facts.reading) };
-  if (isCovered(pod, claim, facts.allowances))
-    return { ...kept, closed: { role: closed, isCovered: true } };
-  const allowance = allowanceOf(facts.allowances.recordOf(closed), claim.owner);
+
+  // The Pod wants a closed role. It gets that role only if its owner's allowance covers it.
+  const inClosedRole = termsIn(pod, settings, facts, { role: closed });
+  const charge = { role: closed, tier: inClosedRole.tier, owner: ownerOf(pod, facts.reading) };
+  if (isCovered(pod, charge, facts.allowances))
+    return { ...inClosedRole, closed: { role: closed, isCovered: true } };
+  const allowance = allowanceOf(facts.allowances.recordOf(closed), charge.owner);
   const uncovered = { closed: { role: closed, isCovered: false } };
   if (!facts.isGated || fault === undefined || allowance === undefined)
     return { ...terms, ...uncovered };
   const message = `${fault.message}; the Pod does not fit in the unused part of its owner's allowance of ${describeAllowance(allowance)}`;
   // The Pod stays in its PodSet, which keeps the room of a terminating predecessor for it.
-  return { ...kept, ...uncovered, fault: { ...fault, message } };
+  return { ...inClosedRole, ...uncovered, fault: { ...fault, message } };
 }
 
-/** A Pod keeps the role and tier of its admission for life. */
+/**
+ * A Pod keeps the role and tier of its admission for life, so it must not be admitted on a guess.
+ */
 const UNREAD_NAMESPACE = {
   reason: 'Pending',
   message: 'waits until the operator has read its Namespace',
 } as const;
 
+/**
+ * Returns the terms in a given role. A Pod with a fault stays gated, or else counts as production.
+ */
 function termsIn(
   pod: Pod,
   settings: Settings,
@@ -217,8 +248,9 @@ function termsIn(
   if (!facts.isManaged) return { role, tier: 'production', priority: 0, fault: roleFault };
   const object = facts.tenancy().roles.get(role);
   const tier = decideAskedTier(pod, settings, facts.isGated) ?? defaultTier(pod, object, facts);
+  const namespaceFault = facts.isGated && facts.awaitsNamespace ? UNREAD_NAMESPACE : undefined;
   const fault =
-    (facts.isGated && facts.awaitsNamespace ? UNREAD_NAMESPACE : undefined) ??
+    namespaceFault ??
     unreadFault(pod, facts.reading) ??
     roleFault ??
     decideGuestFault({ pod, settings, role: object, tier });

@@ -1,5 +1,5 @@
-import { type Gang } from '../../../common/model/gang.ts';
-import { type GuestGang } from '../../../common/model/guest.ts';
+import type { Gang } from '../../../common/model/gang.ts';
+import type { GuestGang } from '../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { parseTime } from '../../../common/model/timestamps.ts';
 import { DEFAULT_GANG_TIMEOUT_SECONDS } from '../../../common/schema/crd/gang.ts';
@@ -16,7 +16,9 @@ import type { GuestPod, Members } from './rules/members.ts';
 
 /** How long a part of a gang may run while members wait, unless the Pods name a time-out. */
 export const INCOMPLETE_MS = 60_000;
-/** Replaces `INCOMPLETE_MS` while a stop would let nothing start. A drained node may come back. */
+/**
+ * Replaces `INCOMPLETE_MS` while evicting the gang would help nobody. A drained node may come back.
+ */
 export const UNCONTESTED_MS = 1_800_000;
 /** How long a new leader tries to start the waiting members before it evicts the others. */
 const NEW_LEADER_MS = 15_000;
@@ -47,10 +49,11 @@ export interface GuestGangFacts {
 export interface GuestGangPlan {
   /** The member whose settings apply. */
   readonly head: GuestPod;
-  /** The gang as the scheduler sees it. A parent and its children are one only until it starts. */
+  /** The gang as the scheduler sees it; unset if the Pods need not start together any more. */
   readonly gang: TaskGroup['gang'];
+  /** Its kinds of members, such as a leader and workers, each with its minimum. */
   readonly parts: readonly GuestPart[];
-  /** True while no member is admitted. Later, only room that is already held waits for a member. */
+  /** True while no member is admitted. */
   readonly isForming: boolean;
   /** The number of members that do not exist yet. */
   readonly expected: number;
@@ -69,14 +72,21 @@ interface Incomplete {
   readonly loss: Preempted | undefined;
   readonly sinceMs: number;
   readonly untilMs: number;
-  /** True if `untilMs` moves closer once the eviction would let something start. */
+  /** True while `UNCONTESTED_MS` applies. `untilMs` moves closer once the eviction would help. */
   readonly isExtended: boolean;
-  /** The members to evict at `untilMs`. Empty if any of them is protected. */
+  /**
+   * The members to evict at `untilMs`. Empty if any of them is protected, or after `STOPPING_MS`.
+   */
   readonly victims: readonly GuestPod[];
   readonly isStopping: boolean;
 }
 
-/** Decides what the gang of a PodSet waits for. Returns undefined if the Pods are no gang. */
+/**
+ * A *gang* is a set of Pods that are useful only together, such as those of a training job. This
+ * function derives the gang of a PodSet from its Pods: how many members it needs, and how many do
+ * not exist yet. If it has started with too few, the plan says when to evict them, because they
+ * hold room without working. Returns undefined if the Pods are no gang.
+ */
 export function decideGuestGang(facts: GuestGangFacts): GuestGangPlan | undefined {
   const { members, nowMs } = facts;
   const { gated, staying } = members;
@@ -85,23 +95,25 @@ export function decideGuestGang(facts: GuestGangFacts): GuestGangPlan | undefine
   const { childResources, timeoutMs, parts: declared } = head.guest.gang;
   const parts = decideParts(head, head.guest.gang, members);
   const gang = schedulerGang(head.guest.gang, parts);
-  // A head with only elastic workers is a gang too, because they end with it.
-  const isNeeded = gang.minCount >= (gang.needsEachPart ? 1 : 2);
+  // A leader whose workers are all optional is a gang too, because they end with it.
+  const startsTogether = gang.minCount >= (gang.needsEachPart ? 1 : 2);
   const isForming = staying.length === 0;
   // Once enough members have finished, further Pods start alone, but in the domain of those that run.
-  if (!isNeeded && (isForming || gang.topologyKey === undefined)) return undefined;
+  if (!startsTogether && (isForming || gang.topologyKey === undefined)) return undefined;
   const startMs = staying.reduce(
     (first, { guest }) => Math.min(first, guest.admittedAtMs ?? 0),
     nowMs,
   );
+  // A parent that creates the other members itself forms a gang with them only until it starts.
+  const hasStartedParent = !isForming && childResources !== undefined;
+  const holdMs = timeoutMs ?? (declared ? LATER_PART_MS : DEFAULT_GANG_TIMEOUT_SECONDS * 1000);
   const plan = {
     head,
-    gang: isNeeded && (isForming || childResources === undefined) ? gang : undefined,
+    gang: startsTogether && !hasStartedParent ? gang : undefined,
     parts,
     isForming,
     expected: parts.reduce((sum, part) => sum + part.expected, 0),
-    holdUntilMs:
-      startMs + (timeoutMs ?? (declared ? LATER_PART_MS : DEFAULT_GANG_TIMEOUT_SECONDS * 1000)),
+    holdUntilMs: startMs + holdMs,
   };
   return isForming || plan.gang === undefined ? plan : decideStarted(facts, plan);
 }
@@ -125,6 +137,7 @@ export const countLacking = ({ gang, parts }: GuestGangPlan, pods: readonly Pod[
     ? parts.reduce((sum, part) => sum + Math.max(0, part.minCount - countIn(pods, part.name)), 0)
     : Math.max(0, (gang?.minCount ?? 0) - pods.length);
 
+/** Checks whether a gang that has started still has its minimum, or will soon have it again. */
 function decideStarted(facts: GuestGangFacts, plan: GuestGangPlan): GuestGangPlan {
   const { members, nowMs } = facts;
   const { gated, staying } = members;
@@ -140,10 +153,10 @@ function decideStarted(facts: GuestGangFacts, plan: GuestGangPlan): GuestGangPla
   const coming = new Set([...replaced, ...facts.vacated].map(({ metadata }) => metadata.name));
   for (const pod of members.leaving)
     if (isStuckTerminating(pod, nowMs)) coming.delete(pod.metadata.name);
-  const isCovered = facts.promised + coming.size >= lacking;
-  const isAnyWaiting = countLacking(plan, [...staying, ...gated]) < lacking;
+  const hasRoomForLacking = facts.promised + coming.size >= lacking;
+  const hasWaitingMembers = countLacking(plan, [...staying, ...gated]) < lacking;
   const loss = decideGangLoss(facts.preempted, staying.map(taskViewOf));
-  if (isCovered || !(isAnyWaiting || loss)) return { ...plan, unbound };
+  if (hasRoomForLacking || (!hasWaitingMembers && !loss)) return { ...plan, unbound };
   return { ...plan, unbound, incomplete: decideIncomplete(facts, plan, { placed, loss }) };
 }
 
@@ -164,13 +177,13 @@ function decideIncomplete(
 ): Incomplete {
   const { nowMs, leadsSinceMs, timedOutAtMs, incompleteSinceMs: sinceMs = nowMs } = facts;
   const { timeoutMs } = plan.head.guest.gang ?? {};
-  const isExtended =
-    (loss ?? timeoutMs ?? timedOutAtMs) === undefined && !facts.wouldLetStart(placed);
+  const hasFixedTime = loss !== undefined || timeoutMs !== undefined || timedOutAtMs !== undefined;
+  const isExtended = !hasFixedTime && !facts.wouldLetStart(placed);
   const dueMs = sinceMs + (isExtended ? UNCONTESTED_MS : (timeoutMs ?? INCOMPLETE_MS));
-  // Work that begins to wait after ten minutes ends the time-out then, and not in the past.
-  const untilMs = loss
-    ? Math.max(sinceMs, parseTime(loss.at), leadsSinceMs)
-    : (timedOutAtMs ?? Math.max(dueMs, leadsSinceMs + NEW_LEADER_MS, nowMs));
+  // If other work begins to wait after ten minutes, `dueMs` jumps into the past. The time-out then
+  // ends now, so that the evictions still get their `STOPPING_MS`.
+  const timeoutAtMs = timedOutAtMs ?? Math.max(dueMs, leadsSinceMs + NEW_LEADER_MS, nowMs);
+  const untilMs = loss ? Math.max(sinceMs, parseTime(loss.at), leadsSinceMs) : timeoutAtMs;
   const victims =
     mayEvictAll(placed, facts.budgets()) && nowMs < untilMs + STOPPING_MS ? placed : [];
   const isStopping = victims.length > 0 && nowMs >= untilMs;

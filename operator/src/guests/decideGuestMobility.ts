@@ -11,7 +11,11 @@ import { isService, needsOf } from './rules/needs.ts';
 import { ordinalOf } from './rules/owners.ts';
 import { readSettings } from './rules/settings.ts';
 
-/** Decides how a guest would move. Returns undefined unless Mezzo would place its replacement. */
+/**
+ * Mezzo can *move* a running guest to make room for other work: it evicts the Pod, and holds room
+ * on another node for the replacement. Returns how this guest would move; undefined if it may not,
+ * or if Mezzo would not place its replacement.
+ */
 export function decideGuestMobility(task: TaskView, gang: Workload['gang']): Mobility | undefined {
   const { pod } = task;
   if (!isGuestPod(pod) || controllerOf(pod) === undefined || hasOtherScheduler(pod))
@@ -20,7 +24,9 @@ export function decideGuestMobility(task: TaskView, gang: Workload['gang']): Mob
   if (!guest.isEvictable || guest.hasOwnNode || guest.gang?.childResources) return undefined;
   const isPlainService = ownerKindOf(guest.owner).isService && !guest.gang && !hasClaims(pod);
   const { movable } = readSettings(pod);
-  if (!(movable ?? (isPlainService && !isEssential(stakeOf(task).grade)))) return undefined;
+  // Without the setting `mezzo.dev/movable`, only a spare replica of a plain service moves.
+  const mayMove = movable ?? (isPlainService && !isEssential(stakeOf(task).grade));
+  if (!mayMove) return undefined;
   return {
     group: { ...needsOf(pod).group, ...(gang && { gang }) },
     order: isService(pod) || guest.gang ? 'OneByOne' : 'StopFirst',

@@ -11,13 +11,14 @@ export interface TryFacts {
   readonly job: OwnerObject | undefined;
   /** The Pods of the PodSet, in any state. */
   readonly pods: readonly GuestPod[];
-  /** The numbers of the failed Pods. Whichever Pod has taken one counts as a retry. */
+  /** The instance numbers of the failed Pods. The Pod that has taken one counts as its retry. */
   readonly failed: readonly number[];
 }
 
 /**
- * Marks the retries whose failure could end their Job or their index. The Pods of a Job share its
- * `backoffLimit`, so each other Pod that could fail counts as a try, except for later retries.
+ * Marks the retries whose failure could end their Job or their index. Such a *last try* waits longer
+ * for another node than the one on which its Job has failed. The Pods of a Job share its
+ * `backoffLimit`, so each other Pod that could fail counts as a failure, except for later retries.
  *
  * Example: the limit is 6, three Pods have failed, two run, and two retries wait. The first retry
  * would be the sixth failure at worst. The second could be the seventh, so it is a last try.
@@ -31,13 +32,13 @@ export function decideLastTries(
   const { backoffLimit = 0, backoffLimitPerIndex = Infinity } = job?.spec ?? {};
   const retries = pending.filter(({ task }) => failed.includes(task.instance));
   // A failed Pod loses its finalizer before it counts in `status.failed`.
-  const uncounted = new Set<string | undefined>(job?.status?.uncountedTerminatedPods?.failed);
+  const mayStillCount = new Set<string | undefined>(job?.status?.uncountedTerminatedPods?.failed);
   for (const pod of pods.filter(isTracked))
     if (pod.status?.phase !== 'Succeeded' && controllerOf(pod)?.uid === job?.metadata.uid)
-      uncounted.add(pod.metadata.uid);
-  for (const { pod } of retries) uncounted.delete(pod.metadata.uid);
-  const spare = backoffLimit - (job?.status?.failed ?? 0) - uncounted.size;
-  const last = new Set(retries.slice(Math.max(0, spare)));
+      mayStillCount.add(pod.metadata.uid);
+  for (const { pod } of retries) mayStillCount.delete(pod.metadata.uid);
+  const failuresLeft = backoffLimit - (job?.status?.failed ?? 0) - mayStillCount.size;
+  const last = new Set(retries.slice(Math.max(0, failuresLeft)));
   const isLastOfIndex = ({ pod }: GuestDemand): boolean =>
     Number(pod.metadata.annotations?.[INDEX_FAILURES]) >= Math.max(1, backoffLimitPerIndex);
   return pending.map((demand) =>

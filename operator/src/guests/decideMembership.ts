@@ -31,6 +31,7 @@ function withRequests(container: Container): Container {
   return { ...container, resources };
 }
 
+/** Returns the Pod that the API server would make of a template. */
 export const asPod = memoize(
   ({ metadata, spec }: Template): Pod => ({
     metadata: { ...metadata, name: '' },
@@ -48,6 +49,7 @@ export const asPod = memoize(
   }),
 );
 
+/** Returns the parts whose Pods can wait for Mezzo as members of a gang. */
 function joiningParts(parts: readonly OwnedPart[]) {
   return parts.flatMap(({ name, template, count, minCount = count, startsLater }) => {
     if (template?.spec === undefined || template.spec.nodeName) return [];
@@ -57,7 +59,12 @@ function joiningParts(parts: readonly OwnedPart[]) {
   });
 }
 
-/** Returns the place of a Pod in a gang that its owner describes; undefined if it has none. */
+/**
+ * Some owners, such as a JobSet or a RayCluster, describe a gang in their spec. The gang has
+ * *parts*, such as a leader and workers, each with a Pod template and a minimum. Returns the gang
+ * and the part of one Pod, and the settings that the gang shares; undefined if the Pod is no
+ * member.
+ */
 export function decideMembership(
   pod: Pod,
   owner: GuestOwner,
@@ -69,13 +76,15 @@ export function decideMembership(
   const joining = joiningParts(gang.parts);
   const own = joining.find(({ name }) => name === (partName ?? gang.part));
   if (own === undefined) return undefined;
-  const shared = (among: typeof joining, key: string) =>
+  const firstSetting = (among: typeof joining, key: string) =>
     among.map(({ template }) => settingOf(template, key)).find(Boolean);
   // One role pays for a gang, so parts that name different roles are separate gangs.
   const roleOf = (part: typeof own) =>
-    roleLabel(shared([part, ...joining], GUEST_SETTING.role) ?? '');
+    roleLabel(firstSetting([part, ...joining], GUEST_SETTING.role) ?? '');
   const parts = joining.filter((part) => roleOf(part) === roleOf(own));
-  const settings = Object.fromEntries(SHARED_SETTINGS.map((key) => [key, shared(parts, key)]));
+  const settings = Object.fromEntries(
+    SHARED_SETTINGS.map((key) => [key, firstSetting(parts, key)]),
+  );
   settings[GUEST_SETTING.topologyKey] ??= gang.topologyKey;
   const name = [owner.kind, owner.name, gang.id || []].flat().join('/');
   const hasNoRetries = ownerKindOf(owner).gangs?.hasNoRetries?.(object) === true;

@@ -1,3 +1,6 @@
+// Checks the limits of roles for Pods that the launcher does not check, such as a Pod that was
+// resized, or that started without a gate. An *overrun* is a limit that such a Pod exceeds.
+
 import {
   add,
   amountOf,
@@ -19,7 +22,10 @@ import { promisedIn, type QuotaLedger } from '../capacity/quotaLedger.ts';
 import { keptFrom } from '../placement/heldQuota.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 
-/** What is used and what is promised under the limits. */
+/**
+ * What counts against the limits: the use of all tasks, and the quota that is *promised* to tasks
+ * that do not run yet (`ledger`).
+ */
 export interface Consumption {
   readonly use: LimitUse & { chargeOf(task: TaskView): Charge };
   readonly ledger: QuotaLedger;
@@ -40,22 +46,24 @@ export function decideOverruns<T extends Growth>(
   { use, ledger }: Consumption,
   growths: readonly T[],
 ): ReadonlyMap<T, string> {
+  // The use under each limit. It starts without the growths, and gains each one that fits.
   const used = new Map<string, number>();
-  const usedOf = (part: Part): number => used.get(part.key) ?? part.used;
-  const steps = growths.map((growth) => ({ growth, parts: addedParts(use, growth) }));
-  for (const part of steps.flatMap(({ parts }) => parts))
-    used.set(part.key, usedOf(part) - part.added);
+  const usedOf = (increase: Increase): number => used.get(increase.key) ?? increase.used;
+  const steps = growths.map((growth) => ({ growth, increases: increasesOf(use, growth) }));
+  for (const increase of steps.flatMap(({ increases }) => increases))
+    used.set(increase.key, usedOf(increase) - increase.added);
   const overruns = new Map<T, string>();
-  for (const { growth, parts } of steps) {
-    const kept = keptFrom(ledger, growth.after, growth.after.instance);
-    const passed = parts
-      .map((part) => {
-        const promised = amountOf(promisedIn(kept, part.limit), part.resource);
-        return { ...part, promised, total: usedOf(part) + promised + part.added };
+  for (const { growth, increases } of steps) {
+    const promisedToOthers = keptFrom(ledger, growth.after, growth.after.instance);
+    const exceeded = increases
+      .map((increase) => {
+        const promised = amountOf(promisedIn(promisedToOthers, increase.limit), increase.resource);
+        return { ...increase, promised, total: usedOf(increase) + promised + increase.added };
       })
       .find(({ total, amount }) => total > amount);
-    if (passed) overruns.set(growth, describeOverrun(passed));
-    else for (const part of parts) used.set(part.key, usedOf(part) + part.added);
+    if (exceeded) overruns.set(growth, describeOverrun(exceeded));
+    else
+      for (const increase of increases) used.set(increase.key, usedOf(increase) + increase.added);
   }
   return overruns;
 }
@@ -73,25 +81,27 @@ interface Debt {
 }
 
 /**
- * Reads the use now, and returns a function that gives the limits for which other tasks must still
- * make up, because a growth stays. `repaid` were stopped for it. `leaving` are part of the use, but
- * will end. Of the promises only what successors inherit counts, because any other task would wait.
+ * Returns a function that lists the debts for a growth that stays. The use is read only once, now.
+ * The function takes the tasks that were evicted for this growth (`repaid`), and those that are
+ * part of the use but will end (`leaving`). Promised quota counts only if a successor inherits it,
+ * because any other task can wait.
  * Guarantees: a role that was above a limit before owes no more than the growth.
  */
 export function decideDebts(
   { use, ledger }: Consumption,
   growth: Growth,
 ): (repaid: readonly TaskView[], leaving: readonly TaskView[]) => readonly Debt[] {
-  const parts = addedParts(use, growth);
+  const increases = increasesOf(use, growth);
   const chargesOf = (tasks: readonly TaskView[]) => tasks.map((task) => use.chargeOf(task));
   return (repaid, leaving) =>
-    parts.flatMap(({ limit, resource, amount, used, added }) => {
+    increases.flatMap(({ limit, resource, amount, used, added }) => {
       const totalOf = (tasks: readonly TaskView[]): number =>
         amountOf(totalChargeOf(chargesOf(tasks), limit), resource);
       const inherited = promisedIn(ledger, limit, (entry) => entry.inherited);
       const promised = amountOf(inherited, resource);
       const total = used + promised;
-      if (totalOf(repaid) >= added || total - totalOf(leaving) <= amount) return [];
+      const isRepaid = totalOf(repaid) >= added;
+      if (isRepaid || total - totalOf(leaving) <= amount) return [];
       return {
         overrun: describeOverrun({ limit, resource, total, promised }),
         isReducedBy: (task: TaskView) => totalOf([task]) > 0,
@@ -100,22 +110,24 @@ export function decideDebts(
 }
 
 /**
- * Returns the first limit that one more such task passes, beside the promises that it must leave. For a
- * task without a node, `place` names a pool to try, and the other Pods that may be bound in it.
+ * Returns the first limit that one more such task would exceed, beside the quota promised to
+ * others. For a task without a node, `place` names a pool to try, and what other unbound Pods may
+ * use in it.
  */
 export const overrunOf = (
   { use, ledger }: Consumption,
   task: TaskView,
   place?: { readonly pool: string; readonly unbound: Resources },
 ): Overrun | undefined =>
-  findOverrun(use, { ...use.chargeOf(task), ...place }, (limit) =>
-    add(promisedIn(keptFrom(ledger, task), limit), (limit.pool && place?.unbound) || {}),
-  );
+  findOverrun(use, { ...use.chargeOf(task), ...place }, (limit) => {
+    const unbound = limit.pool && place ? place.unbound : {};
+    return add(promisedIn(keptFrom(ledger, task), limit), unbound);
+  });
 
 export const fitsLimits = (...question: Parameters<typeof overrunOf>): boolean =>
   overrunOf(...question) === undefined;
 
-/** The consumption as it would be with some more tasks, and without some others. It follows its base. */
+/** The consumption as it would be with some more tasks, and without some others. */
 export class Supposed implements Consumption {
   readonly use: Consumption['use'];
   readonly ledger: QuotaLedger;
@@ -155,21 +167,23 @@ export class Supposed implements Consumption {
 
 /** True if any limit applies to the resources of the task. */
 export const isLimited = ({ use }: Consumption, task: TaskView): boolean =>
-  addedParts(use, { after: { ...task, reserved: NO_RESOURCES } }).length > 0;
+  increasesOf(use, { after: { ...task, reserved: NO_RESOURCES } }).length > 0;
 
-type Part = ReturnType<typeof addedParts>[number];
+type Increase = ReturnType<typeof increasesOf>[number];
 
 /** Returns what a growth adds to each resource of each limit. */
-function addedParts(use: Consumption['use'], growth: Growth) {
+function increasesOf(use: Consumption['use'], growth: Growth) {
   const { before: former } = growth;
+  let before = former && use.chargeOf(former);
   // Other tasks may since have taken the reserved room of an agent that the Pod has left.
-  const left = former?.agent !== growth.after.agent && { reserved: former?.reserved };
-  const before = former && { ...use.chargeOf(former), ...left };
+  if (former && before && former.agent !== growth.after.agent)
+    before = { ...before, reserved: former.reserved };
   const after = use.chargeOf(growth.after);
   return limitsOn(use.roles, after).flatMap((limit) => {
     const more = subtract(chargeOf(after, limit), chargeOf(before, limit));
     return Object.entries(limit.amounts).flatMap(([resource, amount]) => {
-      const [added, used] = [amountOf(more, resource), amountOf(use.used(limit), resource)];
+      const added = amountOf(more, resource);
+      const used = amountOf(use.used(limit), resource);
       return added > 0
         ? { key: `${limit.key} ${resource}`, limit, resource, amount, used, added }
         : [];

@@ -9,7 +9,7 @@ import { ordinalOf } from './rules/owners.ts';
 /** The place of a gated Pod in the queue. */
 export interface QueueEntry {
   readonly pod: GuestPod;
-  /** The number by which room is held for it. */
+  /** Its *number* in the PodSet. Room is held for a number, and not for a Pod. */
   readonly instance: number;
   /** The start of its wait, or of the wait of a deleted Pod that it replaces. */
   readonly sinceMs: number;
@@ -25,9 +25,9 @@ export interface QueueEntryFacts {
   readonly promised: ReadonlyMap<number, string | undefined>;
   /** Those of these numbers whose room is only being accumulated. */
   readonly partial?: readonly number[];
-  /** The part of the gang for which each number has room, if the gang has parts. */
+  /** The part of the gang, such as its workers, for which the room of each number is meant. */
   readonly parts: ReadonlyMap<number, string>;
-  /** The room of old Pods, which is held for their successors by these numbers. */
+  /** The room of stopped Pods, which is held for their successors. Each vacancy has a number. */
   readonly vacancies: readonly OfferedVacancy[];
   /** The numbers of failed Pods. Whichever Pod takes one counts as that Pod's retry. */
   readonly failed?: readonly number[] | undefined;
@@ -41,27 +41,36 @@ export interface QueueEntryFacts {
 export interface NumberedQueue {
   /** By Pod uid, in the order of the queue. */
   readonly entries: ReadonlyMap<string, QueueEntry>;
+  /** What is left of `QueueEntryFacts.vacated`. */
   readonly vacated: readonly number[];
   /** Takes a free number: one with room for the part, a promised one, a failed Pod's, or the lowest. */
   readonly unused: (part: string | undefined) => number;
 }
 
 /**
- * Numbers the gated Pods of a PodSet. Held room and the place in the queue belong to the set, so a
- * new Pod takes those of a Pod that was deleted or only expected, and a new leader needs no memory.
+ * Orders and numbers the gated Pods of a PodSet. Held room and the place in the queue belong to the
+ * set, so a new Pod takes those of a Pod that was deleted or only expected, and a new leader needs
+ * no memory.
+ *
+ * Example: a preemption has made room for number 3, but that Pod is deleted while it waits. Its
+ * replacement gets number 3, and with it the room. It also counts as waiting since the deleted Pod
+ * did.
  */
 export function decideQueueEntries(facts: QueueEntryFacts): NumberedQueue {
   const { members, former, promised, vacated, nowMs } = facts;
   const used = new Set([...members.staying, ...members.leaving].map(({ guest }) => guest.instance));
   const byName = new Map(Array.from(promised, ([instance, name]) => [name, instance]));
-  const [kept, added]: [QueueEntry[], QueueEntry[]] = [[], []];
+  const kept: QueueEntry[] = [];
+  const added: QueueEntry[] = [];
+  // 1. Each Pod keeps the number that it had, if it can.
   for (const pod of members.gated) {
     const { uid = '', name, creationTimestamp } = pod.metadata;
     const known = former.get(uid);
     const wanted = known?.instance ?? byName.get(name) ?? pod.guest.instance;
-    const declared = pod.guest.gang?.part;
-    const isForOther = declared !== undefined && (facts.parts.get(wanted) ?? declared) !== declared;
-    const instance = used.has(wanted) || isForOther ? NO_INSTANCE : wanted;
+    const ownPart = pod.guest.gang?.part;
+    const heldFor = facts.parts.get(wanted);
+    const isForOtherPart = ownPart !== undefined && heldFor !== undefined && heldFor !== ownPart;
+    const instance = used.has(wanted) || isForOtherPart ? NO_INSTANCE : wanted;
     used.add(instance);
     if (known !== undefined) kept.push({ ...known, pod, instance });
     else {
@@ -69,23 +78,25 @@ export function decideQueueEntries(facts: QueueEntryFacts): NumberedQueue {
       added.push({ pod, instance, sinceMs, seenMs: nowMs });
     }
   }
-  const heirs = added
+  // 2. New Pods take the places of deleted ones in the queue.
+  const newcomers = added
     .sort(byAge)
     .map((entry, at) => ({ ...entry, sinceMs: vacated[at] ?? entry.sinceMs }));
-  const waiting = inVacancies([...kept, ...heirs].sort(byAge), facts);
+  // 3. Pods take the numbers of vacancies, and the remaining Pods get unused numbers.
+  const waiting = inVacancies([...kept, ...newcomers].sort(byAge), facts);
   const unused = unusedNumbers(facts, used, waiting);
   const partOf = ({ pod }: QueueEntry) => (facts.parts.size === 0 ? undefined : partNameOf(pod));
   const queue = waiting.map((entry) =>
     entry.instance === NO_INSTANCE ? { ...entry, instance: unused(partOf(entry)) } : entry,
   );
   const entries = new Map(queue.map((entry) => [entry.pod.metadata.uid ?? '', entry]));
-  return { entries, vacated: vacated.slice(heirs.length), unused };
+  return { entries, vacated: vacated.slice(newcomers.length), unused };
 }
 
 /**
- * Gives the room of old Pods to the first Pods in the queue that may take it, and have no room yet.
- * A Pod exchanges room that is still being accumulated for a whole vacancy, and leaves it to the
- * next Pod.
+ * Gives each vacancy to the first Pod in the queue that may take it, and has no room yet. A Pod whose
+ * room is still being accumulated changes to a vacancy in which it fits at once. The next Pod without
+ * room then gets the accumulated room.
  */
 function inVacancies(queue: readonly QueueEntry[], facts: QueueEntryFacts): readonly QueueEntry[] {
   const { vacancies, promised, admitting } = facts;
@@ -93,43 +104,45 @@ function inVacancies(queue: readonly QueueEntry[], facts: QueueEntryFacts): read
   const takers = new Map(vacancies.map((vacancy) => [vacancy.instance, new Set(vacancy.takers)]));
   const partial = new Set(facts.partial);
   const accumulates = ({ pod, instance }: QueueEntry) => partial.has(instance) && !pod.guest.gang;
-  const isFixed = (entry: QueueEntry): boolean =>
+  const keepsNumber = (entry: QueueEntry): boolean =>
     ordinalOf(entry.pod) !== undefined ||
     (promised.has(entry.instance) && !accumulates(entry)) ||
     admitting.has(entry.pod.metadata.uid);
+  // A Pod loses the number of a vacancy that it may no longer take.
   const checked = queue.map((entry) =>
-    !isFixed(entry) && takers.get(entry.instance)?.has(entry.pod) === false
+    !keepsNumber(entry) && takers.get(entry.instance)?.has(entry.pod) === false
       ? { ...entry, instance: NO_INSTANCE }
       : entry,
   );
   const taken = new Set(checked.map(({ instance }) => instance));
-  const open = [...new Map(vacancies.map((each) => [each.instance, each])).values()].filter(
-    ({ instance }) => !taken.has(instance),
-  );
-  const left: number[] = [];
+  const byNumber = new Map(vacancies.map((each) => [each.instance, each]));
+  const untaken = [...byNumber.values()].filter(({ instance }) => !taken.has(instance));
+  const givenUp: number[] = [];
   return checked.map((entry) => {
-    if (isFixed(entry) || takers.has(entry.instance)) return entry;
-    const at = open.findIndex(
+    if (keepsNumber(entry) || takers.has(entry.instance)) return entry;
+    const isAccumulating = accumulates(entry);
+    const at = untaken.findIndex(
       (each) =>
-        takers.get(each.instance)?.has(entry.pod) &&
-        (!accumulates(entry) || isWholeFor(entry.pod, each)),
+        takers.get(each.instance)?.has(entry.pod) && (!isAccumulating || suffices(each, entry.pod)),
     );
-    const [vacancy] = at < 0 ? [] : open.splice(at, 1);
-    if (vacancy && accumulates(entry)) left.push(entry.instance);
-    const instance = vacancy?.instance ?? (accumulates(entry) ? undefined : left.shift());
-    return instance === undefined ? entry : { ...entry, instance };
+    if (at < 0) {
+      const instance = isAccumulating ? undefined : givenUp.shift();
+      return instance === undefined ? entry : { ...entry, instance };
+    }
+    const [vacancy] = untaken.splice(at, 1) as [OfferedVacancy];
+    if (isAccumulating) givenUp.push(entry.instance);
+    return { ...entry, instance: vacancy.instance };
   });
 }
 
-/** A vacancy with an heir was made in the size of the new Pods. */
-const isWholeFor = (
-  pod: GuestPod,
-  { old, heir, isUnusable, isRoomless }: OfferedVacancy,
-): boolean => !isUnusable && !isRoomless && (heir !== undefined || fitsIn(pod, old));
+/** True if the Pod can start in the vacancy. One with an `heir` was made in the size of the new Pods. */
+const suffices = ({ old, heir, isUnusable, isRoomless }: OfferedVacancy, pod: GuestPod): boolean =>
+  !isUnusable && !isRoomless && (heir !== undefined || fitsIn(pod, old));
 
 const byAge = (left: QueueEntry, right: QueueEntry): number =>
   left.sinceMs - right.sinceMs || comparePaths(left.pod.metadata.name, right.pod.metadata.name);
 
+/** Returns `NumberedQueue.unused`. Each call of that function takes the number that it returns. */
 function unusedNumbers(
   { promised, parts, vacancies, members, failed = [] }: QueueEntryFacts,
   used: ReadonlySet<number>,
@@ -138,19 +151,23 @@ function unusedNumbers(
   const taken = new Set(waiting.map(({ instance }) => instance));
   // The old Pod of a vacancy may still have its number.
   const vacant = vacancies.flatMap(({ instance }) => (parts.has(instance) ? instance : []));
-  const open = [
+  // The numbers that have room, but no Pod.
+  const withRoom = [
     ...new Set([...promised.keys()].filter((instance) => !used.has(instance)).concat(vacant)),
   ]
     .filter((instance) => !taken.has(instance))
     .sort((left, right) => left - right);
-  const areDeclared = [...members.gated, ...members.staying].some(({ guest }) => guest.gang?.parts);
+  const hasDeclaredParts = [...members.gated, ...members.staying].some(
+    ({ guest }) => guest.gang?.parts,
+  );
   const isFree = (instance: number) =>
     ![used, taken, promised, parts].some((of) => of.has(instance));
   let next = 0;
   return (part) => {
-    const own = open.findIndex((instance) => parts.get(instance) === part);
-    const at = own >= 0 ? own : open.findIndex((instance) => !areDeclared || !parts.has(instance));
-    if (at >= 0) return open.splice(at, 1)[0] as number;
+    let at = withRoom.findIndex((instance) => parts.get(instance) === part);
+    // If the owner declares the parts of its gang, no Pod takes the room of another part.
+    if (at < 0) at = withRoom.findIndex((instance) => !hasDeclaredParts || !parts.has(instance));
+    if (at >= 0) return withRoom.splice(at, 1)[0] as number;
     while (!isFree(next)) next += 1;
     const instance = failed.find(isFree) ?? next;
     taken.add(instance);

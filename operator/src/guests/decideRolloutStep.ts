@@ -1,3 +1,7 @@
+// On a full cluster, a Deployment's rollout can stand still: its new Pod has no room, and its
+// controller stops no old Pod first. `decideRolloutStep` says whether Mezzo may then evict an old
+// Pod.
+
 import { isoTime } from '../../../common/model/timestamps.ts';
 import { TIME_LIMITS } from '../scheduler/holds/decideReplacement.ts';
 import type { OwnerObject } from '../tasks/ownerKinds.ts';
@@ -5,10 +9,12 @@ import { CREATING } from '../tasks/rules/podState.ts';
 import { type Owner, replicaSetOf } from './decideSuccession.ts';
 import { type GuestPod, type Members, serves, startOf } from './rules/members.ts';
 
-/** The number of a Deployment's Pods that serve, and how many of them have the new template. */
 export interface Progress {
+  /** The number of the Deployment's Pods that serve. */
   readonly serving: number;
+  /** How many of these have the new template. */
   readonly renewed: number;
+  /** See `RolloutFacts.taken`. */
   readonly taken: number;
 }
 
@@ -63,10 +69,13 @@ export function decideRolloutStep(facts: RolloutFacts): RolloutStep {
   const unready = staying.filter((pod) => !serves(pod));
   const { serving } = progressOf(facts);
   if (paused === true) return waitBecause('is paused; kubectl rollout resume continues it');
+  // Room is already becoming free.
   if (hasVacancy || leaving.some(({ guest }) => !guest.isLost)) return WAIT;
+  // There is no Pod to evict, or the controller has yet to create some.
   if (staying.length === 0 || staying.length + gated.length < replicas) return WAIT;
   if (unready.some((pod) => !old.includes(pod)))
     return waitBecause('waits for a new Pod to become ready; if none does, undo the rollout');
+  // The controller does not count all serving Pods as available yet.
   if ((deployment.status?.availableReplicas ?? 0) < serving) return WAIT;
   if (old.length === 0)
     return waitBecause(
@@ -88,8 +97,10 @@ export function decideRolloutStep(facts: RolloutFacts): RolloutStep {
 }
 
 /**
- * The user has given up the template of an unready old Pod. But if Mezzo has turned the rollout round,
- * that Pod is the service's best hope, and is broken only once it has failed or missed its deadline.
+ * An unready old Pod can be evicted at once, because the user has replaced its template. That
+ * differs if the rollout `fallsBack`: Mezzo then treats the template that served last as `current`.
+ * The unready Pod has the user's new template, and is evicted only once it has failed or missed its
+ * deadline.
  */
 function stepForUnready(unready: readonly GuestPod[], facts: RolloutFacts): RolloutStep {
   const { spec, fallsBack } = facts.deployment;
@@ -107,7 +118,7 @@ function stepForUnready(unready: readonly GuestPod[], facts: RolloutFacts): Roll
   );
 }
 
-/** A container waits for no other reason while its start goes well. */
+/** True for the reasons for which a container waits while its start goes well. */
 const isStarting = (reason?: string): boolean => reason === undefined || CREATING.has(reason);
 
 const hasFailed = ({ status }: GuestPod): boolean =>

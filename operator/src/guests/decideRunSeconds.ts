@@ -1,3 +1,7 @@
+// Kueue has a label that limits how long a Job or another owner may run. This file reads that
+// limit, and computes the time that the owner has used. An annotation on the owner records the
+// finished runs.
+
 import { z } from 'zod';
 import {
   KUEUE_LABEL,
@@ -36,6 +40,7 @@ export function decideRunSeconds(object: KubeObject, runs: readonly Run[], nowMs
   const record = parseJson(Recorded, object.metadata.annotations?.[RUN_TIME]);
   const isOwn = record !== undefined && record.uid === object.metadata.uid;
   let { seconds, untilMs } = isOwn ? record : { seconds: 0, untilMs: createdMs };
+  // `untilMs` is the time up to which runs are counted, so that overlapping runs count only once.
   for (const { startMs, endMs = nowMs } of runs.toSorted((a, b) => a.startMs - b.startMs)) {
     seconds += Math.max(0, Math.min(endMs, nowMs) - Math.max(startMs, untilMs)) / 1000;
     untilMs = Math.max(untilMs, endMs);

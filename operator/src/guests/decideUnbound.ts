@@ -11,7 +11,10 @@ import { isIrreplaceable, isSchedulersVictim } from './rules/nominations.ts';
 /** The state of the node on which an admitted Pod is charged. */
 export interface NodeFacts {
   readonly pods: readonly Pod[];
-  /** True if a blocking Pod makes the node look fuller to kube-scheduler than it will be. */
+  /**
+   * True if the node has one of the Pods by which Mezzo keeps kube-scheduler out of held room. The
+   * node then looks fuller to kube-scheduler than it will be.
+   */
   readonly hasBlockingPod: boolean;
   /** False if the node is gone or closed to the Pod, or other Pods have taken the room. */
   readonly hasRoom: boolean;
@@ -37,7 +40,11 @@ export type UnboundStep =
 export const BIND_PATIENCE_MS = 30_000;
 const CHECK_MS = 2_000;
 
-/** Decides what becomes of the room of an admitted guest that has no node. The first rule wins. */
+/**
+ * Mezzo has admitted a guest and keeps room for it on one node, but the Pod is not bound yet.
+ * Decides what becomes of that room. Returns undefined if there is nothing to decide. The first
+ * rule wins.
+ */
 export function decideUnbound(pod: GuestPod, facts: UnboundFacts): UnboundStep | undefined {
   const { nowMs } = facts;
   if (!isUnbound(pod) || pod.metadata.annotations?.[ANNOTATION.agent] === NO_AGENT)
@@ -46,9 +53,11 @@ export function decideUnbound(pod: GuestPod, facts: UnboundFacts): UnboundStep |
   if (!isUnschedulable(pod)) return undefined;
   const { pods, hasBlockingPod, hasRoom } = facts.node();
   const keep = { kind: 'keep', untilMs: nowMs + CHECK_MS } as const;
+  // kube-scheduler is preempting on the node, so the Pod may fit soon.
   if (pods.some((other) => isSchedulersVictim(other) && !isStuckTerminating(other, nowMs)))
     return keep;
-  // kube-scheduler may bind a waiting Pod above a limit, and only an eviction could undo that.
+  // kube-scheduler may bind a waiting Pod above a limit, and only an eviction could undo that. So a
+  // Pod that must not be evicted keeps its quota.
   if (!hasRoom)
     return { kind: isIrreplaceable(pod) && facts.isLimited() ? 'leaveNode' : 'waitAgain' };
   if (hasBlockingPod || nowMs < (pod.guest.admittedAtMs ?? 0) + BIND_PATIENCE_MS) return keep;

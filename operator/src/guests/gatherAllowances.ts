@@ -1,3 +1,8 @@
+// A role *closes* to a namespace when that namespace may no longer use it. Each owner that ran Pods
+// in the role keeps an *allowance* of so many Pods. The role still pays for the Pods that the
+// allowance *covers*. This file reads the facts for that decision, and has it repeated when they
+// change.
+
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { isUnguarded } from '../../../common/schema/roleAccess.ts';
 import { gatherRoles, type RoleSources } from '../capacity/namespaceRoles.ts';
@@ -22,9 +27,9 @@ type Sources = RoleSources & Pick<World, 'pods' | 'podSets' | 'hasSynced'>;
 /**
  * Reads what decides whether a closed role pays for a Pod. `former` is its cached version.
  *
- * Only a Pod that Mezzo has admitted records its role. For any other Pod a label proves nothing, so
- * it counts as older than the closing in two cases only: this process has charged it to the role, or
- * the last operator that wrote the Role's status did not close roles yet.
+ * `hasPaid` says whether the role paid for the Pod before it closed. Anybody can add a role's label
+ * later, so only two things prove that: this process has charged the bound Pod to the role, or the
+ * Role's status comes from a release that did not close roles yet (`isUnguarded`).
  */
 export function gatherAllowanceFacts(world: Sources, pod: Pod, former: Pod): AllowanceFacts {
   const { namespace = '', uid } = pod.metadata;
@@ -46,13 +51,18 @@ export function followAllowances(world: Sources, revise: (pod: Pod) => void): vo
     if (isAllowanceRecord(object))
       world.pods.byIndex(IN_CLOSED_ROLE, cacheKey(object.metadata)).forEach(revise);
   });
-  const coverOf = (pod: Pod | undefined) =>
-    pod?.guest?.closed?.isCovered ? closedRoleKeysOf(pod)[1] : undefined;
+  const coveringKeyOf = (pod: Pod | undefined) => {
+    if (!pod?.guest?.closed?.isCovered) return undefined;
+    const [, ownerKey] = closedRoleKeysOf(pod);
+    return ownerKey;
+  };
   world.pods.subscribe((event) => {
     const [before, after] = versionsIn(event);
-    const [left, entered] = [coverOf(before), coverOf(after)];
+    const left = coveringKeyOf(before);
+    const entered = coveringKeyOf(after);
     if (left === entered) return;
     if (before && left) passOn(world, before, revise);
+    // A Pod that has started comes first, so a waiting Pod may lose its place in the allowance.
     if (after && entered && hasStarted(after))
       for (const pod of world.pods.byIndex(IN_CLOSED_ROLE, entered))
         if (!hasStarted(pod)) revise(pod);
@@ -64,8 +74,8 @@ function passOn(world: Sources, gone: Pod, revise: (pod: Pod) => void): void {
   const { closed, owner } = gone.guest ?? {};
   if (closed === undefined || owner === undefined) return;
   const facts = gatherAllowanceFacts(world, gone, gone);
-  const most = (allowanceOf(facts.recordOf(closed.role), owner)?.tasks ?? 0) + surgeOf(owner);
+  const maxCovered = (allowanceOf(facts.recordOf(closed.role), owner)?.tasks ?? 0) + surgeOf(owner);
   const key = ownerKeyIn(gone.metadata.namespace ?? '', { ...closed, isCovered: false }, owner);
   for (const pod of world.pods.byIndex(IN_CLOSED_ROLE, key))
-    if (facts.coveredIn(closed.role, owner).length < most) revise(pod);
+    if (facts.coveredIn(closed.role, owner).length < maxCovered) revise(pod);
 }

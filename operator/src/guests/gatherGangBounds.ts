@@ -36,7 +36,11 @@ interface Whereabouts {
   readonly nodes?: readonly Node[];
 }
 
-/** Reads what the nodes, and the places of its admitted members, allow a gang of guests. */
+/**
+ * Reads the bounds within which a gang of guests must run: the pools and the topology domain to
+ * which its admitted members tie the others, and whether the nodes could hold the gang at all. A
+ * gang has *parts*, such as a leader and workers, which may run in different pools.
+ */
 export function gatherGangBounds(
   world: World,
   plan: GuestGangPlan,
@@ -61,7 +65,11 @@ export function gatherGangBounds(
   };
 }
 
-/** Returns the pools in which a part runs or has room, or else those of the parts that it follows. */
+/**
+ * Returns the pools in which a part runs or has room. If there are none, the part follows the
+ * running members of the gang. An *auxiliary* part, such as the launcher of GPU workers, neither
+ * follows nor leads.
+ */
 function poolsOfPart(
   world: World,
   { gang }: GuestGangPlan,
@@ -74,16 +82,22 @@ function poolsOfPart(
     return gatherGangPools(world, { ...ids, tasks: staying.map(taskViewOf), gathering });
   const tasks = staying.filter((pod) => partNameOf(pod) === part).map(taskViewOf);
   const running = gatherGangPools(world, { ...ids, jobUid: part, tasks });
+  // While a gang starts, its stored accumulation holds the room of the members that are still to come.
   const places = gathering?.phase === 'Starting' && staying.length > 0 ? gathering.places : [];
-  const held = places.flatMap(
-    (place) => (place.part === part && poolOfAgent(world, place.agent)) || [],
-  );
+  const held = places.flatMap((place) => {
+    const pool = place.part === part ? poolOfAgent(world, place.agent) : undefined;
+    return pool ? [pool] : [];
+  });
   const own = [...new Set([...running, ...held])];
   if (own.length > 0 || isAuxiliary({ ...gang, part })) return own;
   const leading = staying.filter((pod) => !isAuxiliary(gangOfMember(gang, pod)));
   return gatherGangPools(world, { ...ids, tasks: leading.map(taskViewOf) }, { remembers: false });
 }
 
+/**
+ * Returns a resource of which the gang needs more than any one topology domain has, even on empty
+ * nodes. Each batch is the minimum of one part.
+ */
 function shortageOf(
   world: World,
   batches: readonly MemberBatch[],
@@ -97,8 +111,8 @@ function shortageOf(
     return undefined;
   // The main part chooses the pool, and each other part must follow it if it can run there.
   const pools = batches.map(({ group }) => possiblePools(world, group));
-  const chosen =
-    pools[batches.findIndex(({ group }) => isInMainPart(group.gang))] ?? pools[0] ?? new Map();
+  const mainAt = batches.findIndex(({ group }) => isInMainPart(group.gang));
+  const chosen = pools[mainAt] ?? pools[0] ?? new Map();
   const isInOnePool =
     pools.every((own) => [...chosen.keys()].every((pool) => own.has(pool))) &&
     batches.every(({ group: { gang } }) => gang?.choosesPool && !isAuxiliary(gang));
@@ -124,8 +138,9 @@ function shortageOf(
 }
 
 /**
- * Returns why a gang that has only vacancies could not start again on the nodes that are up and
- * open. Its owner may create no Pod until the old ones are gone, so these stand in for the new ones.
+ * A gang whose members have all stopped keeps their room as *vacancies*. Returns why the gang could
+ * not start again on the nodes that are ready and schedulable, so that the room can be freed. Its
+ * owner may create no Pod until the old ones are gone, so the old Pods stand in for the new ones.
  */
 export function gatherRestartFault(
   world: World,
@@ -135,13 +150,14 @@ export function gatherRestartFault(
   const { members } = facts;
   if (vacancies.length === 0 || members.staying.length > 0 || world.canGrow) return undefined;
   // A stored vacancy has no spec.
-  const left = vacancies.flatMap(({ old }) => ('spec' in old.pod ? (old.pod as Pod) : []));
+  const vacated = vacancies.flatMap(({ old }) => ('spec' in old.pod ? (old.pod as Pod) : []));
   const failed = members.ended.filter(({ status }) => status?.phase === 'Failed');
-  const old = [...failed, ...left.filter(isGuestPod), ...members.leaving];
-  const gated = [
+  const old = [...failed, ...vacated.filter(isGuestPod), ...members.leaving];
+  // Of two Pods with one name, the later one in this list counts.
+  const asIfGated = [
     ...new Map([...old, ...members.gated].map((pod) => [pod.metadata.name, pod])).values(),
   ];
-  const plan = decideGuestGang({ ...facts, members: { ...members, gated: gated.reverse() } });
+  const plan = decideGuestGang({ ...facts, members: { ...members, gated: asIfGated.reverse() } });
   if (plan?.gang === undefined) return undefined;
   const { gang, head, parts } = plan;
   const nodes = world.nodes.list().filter((node) => isNodeReady(node) && !node.spec?.unschedulable);

@@ -1,3 +1,7 @@
+// The queue, priority or gang of a guest may be written on its owner, such as a Job or a JobSet, or
+// on its PodGroup. Mezzo caches neither, so these functions read them from the API server. The
+// result for one Pod is its *reading*.
+
 import type { GroupReading, GuestOwner, OwnerTerms } from '../../../common/model/guest.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
 import {
@@ -53,10 +57,12 @@ export async function readOwner(
   const source = enabledGangOwnerOf(pod, world.gangsOf);
   if (source !== undefined) {
     const { owner, object } = await readGangOwner(api, namespace, source);
+    // The user may have written a RayJob or a TrainJob, which has created this owner.
     const above = (object as RayCluster).job ?? (await readTrainJob(api, object));
     return { owner, object, above, describesGangs: true };
   }
-  const [ref, owner] = [readableOwnerOf(pod), guestOwnerOf(pod)];
+  const ref = readableOwnerOf(pod);
+  const owner = guestOwnerOf(pod);
   const object =
     ref && (await api.get(ref, { namespace, name: owner.name }).catch(ignoring('notFound')));
   return object && { owner, object, describesGangs: false };
@@ -84,7 +90,7 @@ async function readGangOwner(
     const cluster: RayCluster = { ...object, job };
     return { owner, object: cluster };
   }
-  const name = ref === RAY_JOBS && (object as RayJob).status?.rayClusterName;
+  const name = ref === RAY_JOBS ? (object as RayJob).status?.rayClusterName : undefined;
   if (!name) return { owner, object };
   const cluster = await readGangOwner(api, namespace, { kind: RAY_CLUSTER.ref.kind, name });
   // The submitter of a job that selects an existing cluster is no member of it.
@@ -105,7 +111,8 @@ export async function gatherPodGroups(sources: ReadingSources, pods: readonly Po
 }
 
 async function readGroup({ api, world }: ReadingSources, pod: Pod): Promise<GroupReading> {
-  const [namespace = '', name = ''] = [pod.metadata.namespace, podGroupOf(pod)];
+  const { namespace = '' } = pod.metadata;
+  const name = podGroupOf(pod) ?? '';
   try {
     const { spec } = await api.get<KubeObject & { spec: PodGroupSpec }>(POD_GROUPS, {
       namespace,

@@ -10,7 +10,10 @@ export interface RoleTaskSources {
   readonly termsOf: (jobKey: string) => OwnerTerms | undefined;
 }
 
-/** Returns a reader of each role's tasks, for one decision. It reads the Pods only when it is asked. */
+/**
+ * Returns a function that lists a role's tasks in the order in which they give up their quota. It
+ * reads the Pods at its first call and keeps the results, so use it for one decision only.
+ */
 export function gatherRoleTasks(
   { world, termsOf }: RoleTaskSources,
   isEvicted: (task: TaskView) => boolean = () => false,

@@ -192,7 +192,8 @@ const isCreatedOnNode = ({ spec, status }: Pod): boolean =>
  * revised for ever.
  */
 function parentOf({ pods }: Sources, child: Pod, reading = child.guest?.reading): Pod | undefined {
-  const [name, namespace = ''] = [parentNameOf(child, reading), child.metadata.namespace];
+  const name = parentNameOf(child, reading);
+  const { namespace = '' } = child.metadata;
   const pod = name === undefined ? undefined : pods.get({ namespace, name });
   if (pod === undefined || parentNameOf(pod) !== undefined) return undefined;
   return owningPodOf(child) || pod.guest?.gang?.childResources ? pod : undefined;

@@ -9,8 +9,9 @@ import { isLive } from './rules/members.ts';
 const LONGEST_DELAY_MS = 60_000;
 
 /**
- * Sets `Guest.hintEndedMs` when the duration in a guest's `do-not-disrupt` has run out. The grade of
- * a Pod is cached in many places, and all of them follow changes of the Pod, so the end becomes one.
+ * The annotation `karpenter.sh/do-not-disrupt` can protect a guest for a duration. No event marks
+ * its end, but many caches of a Pod's protection are updated only when the Pod changes. So a timer
+ * sets `Guest.hintEndedMs` in the cached Pod when the duration has run out.
  */
 export function followHintEnds(pods: Pick<Cache<Pod>, 'subscribe' | 'revise'>, clock: Clock): void {
   const timers = new Map<string | undefined, CancelTimer>();

@@ -41,13 +41,14 @@ export async function inheritEvictions(tools: Tools): Promise<void> {
     .list()
     .filter((pod) => pod.guest !== undefined && disruptionOf(pod)?.cause === 'drained');
   if (evicted.length === 0) return;
-  for (const pod of evicted) explain(tools, pod, preemptionOf(tools, pod));
+  for (const pod of evicted) noteReason(tools, pod, preemptionOf(tools, pod));
   // The API server scans a whole namespace for any selector, so its Pods share one read.
   const byNamespace = Map.groupBy(evicted, ({ metadata }) => metadata.namespace ?? '');
   const reads = tryEach(byNamespace, (group) => readEvents(tools, ...group), READS_AT_ONCE);
   await within(clock, MAX_WAIT_MS, reads);
 }
 
+/** True if a record of this time can be about the Pod's present eviction. */
 function isOfEviction(pod: Pod, time: string | undefined): boolean {
   const evictedMs = timeOf(disruptionTargetOf(pod)?.lastTransitionTime) ?? 0;
   return Math.abs((timeOf(time) ?? 0) - evictedMs) <= EVICTION_MS;
@@ -76,11 +77,12 @@ async function readEvents(tools: Tools, namespace: string, pods: readonly Pod[])
     const { regarding, eventTime, series } = event;
     const pod = byUid.get(regarding?.uid);
     if (pod && isOfEviction(pod, series?.lastObservedTime ?? eventTime))
-      explain(tools, pod, whyInStopEvent(event, pod.metadata.name, taskViewOf(pod).agent));
+      noteReason(tools, pod, whyInStopEvent(event, pod.metadata.name, taskViewOf(pod).agent));
   }
 }
 
-function explain({ revisePod }: Tools, pod: Pod, evictedFor: string | undefined): void {
+/** Records the reason in the cached Pod. */
+function noteReason({ revisePod }: Tools, pod: Pod, evictedFor: string | undefined): void {
   if (evictedFor === undefined) return;
   revisePod(keyOf(pod), (held) =>
     held.guest && held.metadata.uid === pod.metadata.uid

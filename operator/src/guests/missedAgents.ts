@@ -20,9 +20,9 @@ const MAX_AGENTS = 10_000;
  * room would then serve nobody. One miss may be a race. After a second one the PodSet avoids that agent
  * for `MISS_MS`.
  *
- * A guest that is bound where room is accumulated is not evicted, but it delays the accumulating
- * workload by its whole run time. So the PodSet avoids the agent after one such miss, but only
- * while room is accumulated there.
+ * kube-scheduler may also bind the guest to an agent on which Mezzo accumulates room for other work.
+ * The guest is not evicted, but it delays that work by its whole run time. So one such miss is enough:
+ * the PodSet avoids the chosen agent for as long as room is accumulated on the other one.
  */
 export class MissedAgents {
   readonly #clock: Clock;
@@ -36,15 +36,12 @@ export class MissedAgents {
       holds().some((hold) => hold.agent === agent && hold.purpose.covers === 'growing');
   }
 
-  /**
-   * Input: the task as Mezzo had placed it, and the agent whose accumulated room it took instead,
-   * if any.
-   */
-  add({ jobKey = '', agent }: TaskView, gathering?: string): void {
+  /** Input: the task as Mezzo had placed it. `boundTo` is set if it took accumulated room instead. */
+  add({ jobKey = '', agent }: TaskView, boundTo?: string): void {
     const misses = this.#bySet.get(jobKey) ?? new ExpiringCache(this.#clock, MAX_AGENTS);
     const isRepeated = misses.get(agent) !== undefined;
-    const isAvoided = () => (gathering === undefined ? isRepeated : this.#accumulatesOn(gathering));
-    misses.set(`${agent}${gathering ? `/${gathering}` : ''}`, { agent, isAvoided }, MISS_MS);
+    const isAvoided = () => (boundTo === undefined ? isRepeated : this.#accumulatesOn(boundTo));
+    misses.set(boundTo ? `${agent}/${boundTo}` : agent, { agent, isAvoided }, MISS_MS);
     this.#bySet.set(jobKey, misses, MISS_MS);
   }
 
@@ -58,8 +55,9 @@ export class MissedAgents {
     const placed = () => ({ ...taskViewOf(pod), agent: agentId(chosen) });
     if (kubeletAnswerOf(pod) === 'rejected' && kubeletAnswerOf(previous) !== 'rejected')
       this.add(placed());
-    const bound = ignoredAgentOf(previous, pod) && pod.spec.nodeName;
-    if (bound && this.#accumulatesOn(bound)) this.add(placed(), bound);
+    const isJustBound = ignoredAgentOf(previous, pod) !== undefined;
+    const { nodeName = '' } = pod.spec;
+    if (isJustBound && this.#accumulatesOn(nodeName)) this.add(placed(), nodeName);
   }
 
   /** Returns the rule that keeps a PodSet from the agents that it avoids, if there are any. */

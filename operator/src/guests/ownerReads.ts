@@ -56,9 +56,12 @@ function describeFailure(error: unknown): string {
 }
 
 /**
- * Reads the owners on which the role or gang of guests depends, and records them in the cached Pods.
- * If Kueue's labels on an owner change, it is read again for the Pods that still wait.
- * Guarantees: a Pod gets only a reading that began after the Pod was seen, which a watch could not.
+ * The role or gang of a guest may depend on its owner, such as a Job with Kueue's labels, or a
+ * JobSet. This class reads those owners in a work queue, and records the result in each cached Pod
+ * as its *reading*. A gated Pod waits until it has one. If Kueue's labels on an owner change, the
+ * owner is read again for the Pods that still wait.
+ * Guarantees: a Pod gets only a reading that began after the Pod was seen. A cache of owners could
+ * be older than the Pod.
  */
 export class OwnerReads {
   readonly #options: Options;
@@ -76,7 +79,7 @@ export class OwnerReads {
     });
     options.world.pods.subscribe((event) => {
       const { object: pod } = event;
-      // A member that leaves may be the sign of a scale-down.
+      // A deleted Pod counts too, because it may be the sign that its gang was scaled down.
       const isChange =
         event.kind !== 'modified' ||
         this.#isDue(event.previous) !== this.#isDue(pod) ||
@@ -102,12 +105,13 @@ export class OwnerReads {
       onFailure: () => ({ kind: 'backOff' }),
     });
     this.#queue = queue;
-    // A list may bring a descendant before the Pod that expects it.
+    // A Pod may have been cached before the parent Pod that expects it, so its terms are derived again.
     const descendants = world.pods.byIndex('unboundGuest', 'gated').filter(this.#mayHaveParent);
     for (const pod of descendants) this.#record(pod, (reading) => reading);
     const due = world.pods.list().filter(this.#isDue);
     for (const key of [...due.flatMap(readingKeysOf), ...this.#changed]) queue.add(key);
     for (const pod of world.pods.byIndex('unboundGuest', 'gated')) this.#watchOwnerOf(pod);
+    // These Pods are charged already, or may belong to a gang for which room is held.
     const urgent = due.filter(
       (pod) =>
         !pod.guest?.isWaiting ||
@@ -149,7 +153,11 @@ export class OwnerReads {
     if (ref && this.#queue && (queues ?? priorityClasses) !== undefined) this.#watches.watch(ref);
   }
 
-  /** True if the Pod needs its owner for a gang, or for nothing without which it must not start. */
+  /**
+   * True if the Pod may start without a reading once `PATIENCE_MS` is over. That holds if its owner
+   * describes a gang, or if the Pod waits in a queue of Kueue and needs nothing else from its
+   * owner.
+   */
   readonly #mayStartUnread = (pod: Pod): boolean => {
     const facts = namespaceSettingsOf(this.#options.world, pod);
     const needsMore =
@@ -157,30 +165,36 @@ export class OwnerReads {
     return this.#hasGangOwner(pod) || (waitsInQueue(pod, facts) && !needsMore);
   };
 
+  /** True if the Pod's owner must be read, for the first time or again. */
   readonly #isDue = (pod: Pod): boolean => {
     const { reading, fault, gang } = pod.guest ?? {};
     if (reading === undefined) return false;
     if (needsPodGroup(pod) && isLive(pod)) return true;
-    if (!this.#hasGangOwner(pod))
-      return !reading.isRead || (isWaiting(pod) && Boolean(fault ?? (reading.source && gang)));
-    return awaitsOwner(pod) ? !hasEnded(pod) : isLive(pod) && isInGang(pod);
+    if (this.#hasGangOwner(pod))
+      return awaitsOwner(pod) ? !hasEnded(pod) : isLive(pod) && isInGang(pod);
+    if (!reading.isRead) return true;
+    // A change of the owner may end the fault of a waiting Pod, or resize its gang.
+    const isGangInQueue = reading.source !== undefined && gang !== undefined;
+    return isWaiting(pod) && (fault !== undefined || isGangInQueue);
   };
 
+  /** Reads the owner with this key, and records the result in its Pods. */
   readonly #read = async (key: string): Promise<WorkResult> => {
     const ofOwner = () => this.#options.world.pods.byIndex('reading', key);
     const isChanged = this.#changed.delete(key);
     const pods = ofOwner().filter((pod) => this.#isDue(pod) || awaitsOwner(pod) || isWaiting(pod));
     const first = pods.find((pod) => this.#isDue(pod) || (isChanged && isWaiting(pod)));
     if (first === undefined) return { kind: 'awaitChange' };
-    for (const pod of pods.filter(isWaiting).slice(0, 1)) this.#watchOwnerOf(pod);
-    const answer = await gatherReadings(this.#options, first).catch((error: unknown) => {
+    const waiting = pods.find(isWaiting);
+    if (waiting) this.#watchOwnerOf(waiting);
+    const termsOf = await gatherReadings(this.#options, first).catch((error: unknown) => {
       if (isChanged) this.#changed.add(key);
       this.#noteFailure(pods.filter(this.#mayStartUnread), describeFailure(error));
       throw error;
     });
     const groupOf = await gatherPodGroups(this.#options, pods);
     for (const pod of pods) {
-      const terms = { isRead: true, ...answer(pod), ...groupOf(pod) };
+      const terms = { isRead: true, ...termsOf(pod), ...groupOf(pod) };
       const former = pod.guest?.reading;
       if (!equalJson(former, { of: former?.of, ...terms }))
         this.#record(pod, (reading) => reading && { of: reading.of, ...terms });
@@ -191,7 +205,9 @@ export class OwnerReads {
       : { kind: 'awaitChange' };
   };
 
-  /** A Pod that has a reading keeps it. */
+  /**
+   * Records the error in the Pods that have no reading yet. After `PATIENCE_MS` they count as read.
+   */
   #noteFailure(pods: readonly Pod[], error: string): void {
     const nowMs = this.#options.clock.monotonicMs();
     for (const pod of pods)
@@ -202,6 +218,7 @@ export class OwnerReads {
       });
   }
 
+  /** Changes the reading of a cached Pod, and derives its terms again. */
   #record(pod: Pod, change: (reading?: OwnerReading) => OwnerReading | undefined): void {
     const { world, pods } = this.#options;
     pods.revise(keyOf(pod), (held) => {

@@ -9,10 +9,14 @@ import { readOwner } from './gatherReadings.ts';
 import type { ReadTools } from './guestTools.ts';
 import type { ReadOwner } from './owners/decideOwnerTerms.ts';
 
-/** A change of this label is not watched, so a label is read again after this time. */
+/** Owners are not watched, so an owner's labels are read again after this time. */
 const RECHECK_MS = { read: 300_000, failed: 30_000 };
 const MAX_OWNERS = 50_000;
 
+/**
+ * The user wrote the object `above` the owner, such as a RayJob, if there is one. So its label
+ * wins.
+ */
 const labelOf = (read: ReadOwner | undefined, key: string): string =>
   ownValue(read?.above?.metadata.labels, key) ?? ownValue(read?.object.metadata.labels, key) ?? '';
 
@@ -32,7 +36,8 @@ export class OwnerUsers {
     const pod = world.pods.byIndex('podSet', podSet).findLast((each) => !hasEnded(each));
     if (pod?.guest === undefined) return undefined;
     const role = gatherRoles(world).get(pod.guest.role);
-    const [key, uid] = [userLabelOf(role), controllerOf(pod)?.uid];
+    const key = userLabelOf(role);
+    const uid = controllerOf(pod)?.uid;
     if (!key || !uid || ownValue(pod.metadata.labels, key) !== undefined) return undefined;
     const id = `${uid} ${key}`;
     if (this.#known.get(id) === undefined)

@@ -10,6 +10,7 @@ import type { GuestTools } from './guestTools.ts';
 
 const TOPICS = ['wait', 'deadline', 'gang', 'stuck', 'size', 'store', 'kueue'] as const;
 const EVENTS_PER_SECOND = 50;
+/** The size of the token bucket that limits the events of all Pods together. */
 const BURST = 400;
 /** The pause before a Pod gets another message with the same reason. */
 const CHANGE_PAUSE: BackOff = { firstMs: 2_000, longestMs: 300_000 };
@@ -26,6 +27,7 @@ export class PodEvents {
   );
   #tokens = BURST;
   #filledMs = 0;
+  /** The latest time at which a postponed event was told to try again. */
   #retryMs = 0;
 
   constructor({ clock, recorder }: Pick<GuestTools, 'clock' | 'recorder'>) {
@@ -43,7 +45,8 @@ export class PodEvents {
     topic: (typeof TOPICS)[number] = 'wait',
   ): number {
     const key = `${pod.metadata.uid} ${topic}`;
-    const [last, atMs] = [this.#last.get(key), this.#clock.monotonicMs()];
+    const last = this.#last.get(key);
+    const atMs = this.#clock.monotonicMs();
     const isRepeat = last?.reason === reason;
     if (isRepeat) {
       const pauseMs = last.message === message ? REPEAT_MS : backOffMs(CHANGE_PAUSE, last.count);
@@ -54,7 +57,7 @@ export class PodEvents {
       this.#tokens + ((atMs - this.#filledMs) * EVENTS_PER_SECOND) / 1000,
     );
     this.#filledMs = atMs;
-    // Half of the burst is kept for Pods that have no reason yet.
+    // Half of the tokens are kept for Pods that have no reason yet.
     if (this.#tokens < (isRepeat ? BURST / 2 : 1)) {
       // The Pods try again at the rate at which events are allowed.
       this.#retryMs = Math.min(

@@ -19,6 +19,7 @@ export type PodSetStatus = NonNullable<PodSetObject['status']>;
 /** How long the object stays for its finished preemptions: as long as Kubernetes keeps events. */
 export const RECORDS_KEPT_MS = 3_600_000;
 const CREATION_MS = 10_000;
+/** The condition of a PodSet whose Pods have settings of Kueue that Mezzo does not follow. */
 const IGNORED = {
   type: 'SettingsHonoured',
   status: 'False',
@@ -57,6 +58,7 @@ export function neededUntilMs(status: PodSetStatus): number {
     ...[...preempted, ...(status.moves ?? [])].map(({ at }) => at),
   ];
   const keptUntilMs = Math.max(...times.map(parseTime)) + RECORDS_KEPT_MS;
+  // While two roles keep evicting each other (a *contest*), the records are needed to slow that down.
   return Math.max(keptUntilMs, contestIn(status)?.endsMs ?? keptUntilMs);
 }
 
@@ -73,6 +75,7 @@ export function waitingStatus(
     ignored,
   }: {
     readonly nowMs: number;
+    /** Describes the room that is held for members of a gang that do not exist yet. */
     readonly hold: string | undefined;
     readonly fault: JobFault | undefined;
     /** Names the settings of Kueue that Mezzo does not follow for the waiting Pods. */

@@ -36,11 +36,14 @@ export interface ReportOptions
 type Options = ReportOptions & Pick<ExplainSources, 'whyRolloutWaits'>;
 
 /** A Pod that has room is reported only after this time, and not while admissions are under way. */
-const OFFER_PATIENCE_MS = 10_000;
+const FITTING_PATIENCE_MS = 10_000;
 /** A Pod is reported once another scheduler has not bound it for this long. */
 export const OTHER_SCHEDULER_MS = 10_000;
 
-/** Well-known programs wait at least this long for a Pod to start. */
+/**
+ * Well-known programs wait at least this long for a Pod to start, so an earlier deletion is no
+ * time-out.
+ */
 const MIN_START_TIMEOUT_MS = 60_000;
 
 const MAX_EQUAL_EVENTS = 50;
@@ -59,6 +62,7 @@ function withEvents(pods: readonly GuestPod[]): readonly GuestPod[] {
 export class PodSetReports {
   readonly events: PodEvents;
   readonly #options: Options;
+  /** When a launch was last seen under way. */
   #busyAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: Options) {
@@ -67,8 +71,10 @@ export class PodSetReports {
   }
 
   /**
-   * Returns the first reason in the form of the status; undefined if no Pod is held back.
-   * Output: `lastsMs` is set if the reason needs no refresh. The next event is due after that time.
+   * Gives the gated Pods events that say why they wait. Returns the first reason in the form of the
+   * status; undefined if there is none to report yet. `isAsked` means that a user waits for the
+   * answer.
+   * Output: `lastsMs` is set if the reason needs no polling. The next event is due after that time.
    */
   reportGated(queue: PodSetQueue, status: PodSetStatus, isAsked: boolean) {
     const { scheduler, clock, coming, pace } = this.#options;
@@ -76,7 +82,7 @@ export class PodSetReports {
     if (oldest === undefined) return undefined;
     const nowMs = clock.nowMs();
     if (coming().length > 0) this.#busyAtMs = nowMs;
-    const isOverdue = nowMs - Math.max(oldest.seenMs, this.#busyAtMs) >= OFFER_PATIENCE_MS;
+    const isOverdue = nowMs - Math.max(oldest.seenMs, this.#busyAtMs) >= FITTING_PATIENCE_MS;
     const rejection = scheduler.rejectionOf(queue.key);
     const mergeMs = isAsked ? 0 : pace.mergeMs(queue.key);
     const all = explainGated({ ...this.#options, rejection, status, nowMs, mergeMs }, queue);
@@ -141,7 +147,10 @@ export class PodSetReports {
     this.#options.recorder.event(pod, 'Warning', 'GateRemoved', message);
   }
 
-  /** Reports that a gated Pod was deleted. Services and Jobs do that whenever they scale down. */
+  /**
+   * Reports that a gated Pod was deleted, unless its owner is a service or a Job. Those delete
+   * waiting Pods whenever they scale down.
+   */
   reportDeleted(pod: GuestPod): void {
     const nowMs = this.#options.clock.nowMs();
     const waitMs = nowMs - (timeOf(pod.metadata.creationTimestamp) ?? nowMs);

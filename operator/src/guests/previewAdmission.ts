@@ -35,6 +35,7 @@ export async function previewAdmission(
   const { staying, gated } = membersAmong(
     await inSlices(admitEach(world, real), { clock, sliceMs }),
   );
+  // The Pods that would wait for Mezzo only because of the label.
   const queued = new Set(membersAmong(real).gated.map(({ metadata }) => metadata.uid));
   const added = gated.filter(({ metadata }) => !queued.has(metadata.uid));
   const refusals = await gatherJobRefusals(sources, staying);
@@ -48,7 +49,7 @@ export async function previewAdmission(
     refusals,
   });
   const budgets = new Budgets(world.budgets.list(), new Map());
-  const ofSet = new Map(added.map((pod) => [podSetKeysOf(pod)[0], pod]));
+  const addedBySet = new Map(added.map((pod) => [podSetKeysOf(pod)[0], pod]));
   return {
     pods: [...staying, ...gated]
       .map((pod) => describePod(pod, budgets, refusals))
@@ -56,16 +57,18 @@ export async function previewAdmission(
         ...pod,
         isEssential: pod.isPreemptible && essential.has(`${pod.namespace}/${pod.name}`),
       })),
+    // An eviction is shown if the victim or the preemptor is in one of the namespaces.
     victims: victims.flatMap(({ forJob = '', ...victim }) => {
       const sides = [parseKey(victim.pod), parseJobKey(forJob)];
       if (!sides.some(({ namespace }) => namespaces.includes(namespace))) return [];
-      const taker = ofSet.get(forJob) ?? world.pods.byIndex('podSet', forJob)[0];
-      return { ...victim, forJob: (taker && ownerKeyOfPod(taker)) ?? forJob };
+      const preemptor = addedBySet.get(forJob) ?? world.pods.byIndex('podSet', forJob)[0];
+      return { ...victim, forJob: (preemptor && ownerKeyOfPod(preemptor)) ?? forJob };
     }),
     truncated,
   };
 }
 
+/** Yields after each Pod, so that a large namespace does not block the operator. */
 function* admitEach(world: World, pods: readonly Pod[]): Generator<void, readonly Pod[]> {
   const admitted: Pod[] = [];
   for (const pod of pods) {

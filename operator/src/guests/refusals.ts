@@ -12,8 +12,9 @@ import type { GuestTools } from './guestTools.ts';
 import { deletePodSet, newPodSet } from './podSetObjects.ts';
 import type { GuestPod } from './rules/members.ts';
 
-// A refusal is a PodSet without Pods. While it exists, the chart's policy `over-limit` refuses those
-// new Pods of one controller that get no gate.
+// Mezzo evicts a Pod that has avoided the gate and exceeds a limit, but its controller would create
+// the next one at once. A *refusal* prevents that. It is a PodSet without Pods. While it exists, the
+// chart's admission policy `over-limit` rejects those new Pods of the controller that get no gate.
 
 /** The label of a refusal. */
 const REFUSES = 'mezzo.dev/refuses';

@@ -15,12 +15,16 @@ export interface RepaymentOptions extends GuestTools {
 
 const uidOf = ({ pod }: TaskView): string => pod.metadata.uid ?? '';
 
-/** Evicts other guests of its role for one protected Pod that has passed a limit. */
+/**
+ * A protected Pod is not evicted for exceeding a limit. Its role has a *debt* instead, and this
+ * class evicts other guests of the role until the debt is repaid. There is one instance for each
+ * such Pod.
+ */
 export class Repayment {
   readonly #options: RepaymentOptions;
-  /** What the Pod did, as a predicate. */
+  /** What the Pod did, in words that follow "the Pod", such as "was resized". */
   readonly #cause: string;
-  /** Stand for the Pods that former leaders have evicted. */
+  /** The charges of the Pods that former leaders have evicted for this debt. */
   readonly #inherited: readonly TaskView[];
   #repaid: TaskView[] = [];
   #isReported = false;
@@ -41,10 +45,10 @@ export class Repayment {
    */
   async advance(growth: Growth, stopped: Set<string>): Promise<boolean> {
     const { world, recorder } = this.#options;
-    const { after } = growth;
+    const { after: grown } = growth;
     const consumption = this.#options.consumption();
-    const debtsAfter = decideDebts(consumption, growth);
-    const debtsWithout = (leaving: readonly TaskView[]) => debtsAfter(this.repaid, leaving);
+    const debtsOf = decideDebts(consumption, growth);
+    const debtsWithout = (ignored: readonly TaskView[]) => debtsOf(this.repaid, ignored);
     // A victim that still runs is chosen again: its eviction may have failed without an answer.
     this.#repaid = this.#repaid.filter((task) => !this.#stillRuns(task));
     if (debtsWithout([]).length === 0) return true;
@@ -53,26 +57,24 @@ export class Repayment {
     const isLeaving = (task: TaskView) => task.deleting || stopped.has(uidOf(task));
     // A launch may still fail, so no Pod is evicted for it yet.
     const launches = this.#options.coming().flatMap((pod) => liveTaskOf(pod) ?? []);
-    const leaving = [...tasks.filter(isLeaving), ...launches];
-    const staying = tasks.filter((task) => task.role === after.role && !isLeaving(task));
+    const ignored = [...tasks.filter(isLeaving), ...launches];
+    const staying = tasks.filter((task) => task.role === grown.role && !isLeaving(task));
     const essentials = Essentials.among(staying);
-    for (const task of spareFirst(
-      staying.filter((each) => each.pod.guest && canRepay(each)),
-      essentials,
-    )) {
-      const debt = debtsWithout(leaving).find(({ isReducedBy }) => isReducedBy(task));
+    const candidates = staying.filter((each) => each.pod.guest && canRepay(each));
+    for (const task of spareFirst(candidates, essentials)) {
+      const debt = debtsWithout(ignored).find(({ isReducedBy }) => isReducedBy(task));
       if (debt === undefined) continue;
-      const why = `the protected Pod ${after.key} ${this.#cause} and ${debt.overrun}`;
+      const why = `the protected Pod ${grown.key} ${this.#cause} and ${debt.overrun}`;
       if (!(await this.#evict(task, why))) continue;
-      leaving.push(task);
+      ignored.push(task);
       essentials.setRemoved(task, true);
       stopped.add(uidOf(task));
     }
-    const [unpaid] = debtsWithout(leaving);
+    const [unpaid] = debtsWithout(ignored);
     if (unpaid !== undefined && !this.#isReported) {
       this.#isReported = true;
       const note = `the Pod ${this.#cause} and ${unpaid.overrun}, but it is protected, and too few other Pods can be evicted; request less, or raise the Quota`;
-      recorder.event(after.pod, 'Warning', 'OverLimit', note);
+      recorder.event(grown.pod, 'Warning', 'OverLimit', note);
     }
     return false;
   }

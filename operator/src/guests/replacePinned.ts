@@ -12,8 +12,9 @@ import type { PodSetQueue } from './podSetQueues.ts';
 import type { RolloutOptions } from './stuckRollouts.ts';
 
 /**
- * Kubernetes lets nobody change the pin of an admitted Pod, but the Pod has never run, and its
- * replacement gets a gate. So Mezzo evicts a waiting Pod that only its pin keeps from free room.
+ * An admission may add a node affinity to a Pod: its *pin*. If the Pod is then not bound, it waits
+ * again, but Kubernetes lets nobody change the pin. So Mezzo evicts a waiting Pod that only its pin
+ * keeps from free room. The Pod has never run, and its replacement gets a gate.
  */
 export async function replacePinned(options: RolloutOptions, { pending }: PodSetQueue) {
   const { world, clock, coming } = options;
@@ -27,11 +28,12 @@ export async function replacePinned(options: RolloutOptions, { pending }: PodSet
   const demand = pending.find(isReplaceable);
   if (demand === undefined) return;
   const { pod, task } = demand;
-  const placement = { ...guestRulesOf(pod).placement, countsLostPods: true };
+  const withoutPin = { ...guestRulesOf(pod).placement, countsLostPods: true };
   const cluster = { ...options, nowMs: clock.nowMs() };
   const fits = (group: TaskGroup): boolean =>
     explainWaiting(cluster, { group, sinceMs: task.sinceMs, preemptions: [] }).fits;
-  if (!fits({ ...task.group, placement }) || fits(task.group)) return;
+  const isOnlyPinInWay = fits({ ...task.group, placement: withoutPin }) && !fits(task.group);
+  if (!isOnlyPinInWay) return;
   const why = 'only its pin keeps it from a node with free capacity, and a new Pod has no pin';
   await killTask(options, taskViewOf(pod), { cause: 'pinned', why, nowMs: cluster.nowMs });
 }

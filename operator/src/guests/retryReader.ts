@@ -17,25 +17,28 @@ interface Options extends GuestTools {
 
 const MAX_JOBS = 50_000;
 
-const byGangOwner = ({ guest }: Pod) => guest?.reading?.member?.hasNoRetries;
-/** No other owner can forbid retries. */
+/** Whether the owner of the Pod's gang forbids retries; undefined without such an owner. */
+const noRetriesByGang = ({ guest }: Pod) => guest?.reading?.member?.hasNoRetries;
+/** Only a Job or the owner of a gang can forbid retries. */
 const isOfJobOrGang = (pod: Pod): boolean =>
   pod.guest !== undefined &&
-  (byGangOwner(pod) !== undefined || controllerOf(pod)?.kind === BATCH_JOBS.kind);
+  (noRetriesByGang(pod) !== undefined || controllerOf(pod)?.kind === BATCH_JOBS.kind);
 const isPlaced = (pod: Pod): boolean =>
   isOfJobOrGang(pod) &&
   isLive(pod) &&
   (pod.guest?.isEvictable === true ||
     (pod.guest?.admittedAtMs !== undefined && Boolean(pod.spec.nodeName)));
-const factsOf = (pod: Pod) => `${pod.guest?.set} ${byGangOwner(pod)}`;
+const factsOf = (pod: Pod) => `${pod.guest?.set} ${noRetriesByGang(pod)}`;
 
 /**
- * Keeps `Workload.hasNoRetries` of the PodSets. The owners of gangs are read anyway. A leader reads
- * each Job once, when one of its admitted Pods has a node, and also records its limits on run time.
+ * Finds out whether the owner of a PodSet allows no second try, as with `backoffLimit: 0`, and sets
+ * `Workload.hasNoRetries`. Preemption evicts such Pods after other spare ones. The owners of gangs
+ * are read anyway. A leader reads each Job once, when one of its Pods has a node, and also records
+ * its time limits.
  */
 export function createRetryReader({ world, kube, workloads }: Options): Controller {
   const byJobUid = new BoundedMap<string, boolean>(MAX_JOBS);
-  const byJob = async (pod: Pod): Promise<boolean> => {
+  const noRetriesByJob = async (pod: Pod): Promise<boolean> => {
     const { uid = '' } = controllerOf(pod) ?? {};
     const known = byJobUid.get(uid);
     const job = known === undefined ? await readJobOf(kube, pod) : undefined;
@@ -51,6 +54,7 @@ export function createRetryReader({ world, kube, workloads }: Options): Controll
         const pods = [event.object, ...(event.kind === 'modified' ? [event.previous] : [])];
         if (event.kind === 'deleted') return pods.filter(isOfJobOrGang).flatMap(podSetKeysOf);
         const placed = pods.filter(isPlaced);
+        // A change matters if it places or ends the Pod, or changes its PodSet or its gang's answer.
         const isSame = placed.length === 2 && new Set(placed.map(factsOf)).size === 1;
         return isSame ? [] : placed.flatMap(podSetKeysOf);
       }),
@@ -62,7 +66,7 @@ export function createRetryReader({ world, kube, workloads }: Options): Controll
       );
       let hasNoRetries = false;
       for (const pod of byController.values())
-        hasNoRetries ||= byGangOwner(pod) ?? (await byJob(pod));
+        hasNoRetries ||= noRetriesByGang(pod) ?? (await noRetriesByJob(pod));
       workloads.setNoRetries(key, hasNoRetries);
       // A reconcile reads every Pod of the set, so the set rests 1 ms per Pod.
       return { kind: 'awaitChange', restMs: Math.min(pods.length, REST.longestMs) };

@@ -57,7 +57,10 @@ const isStopped = (object: Owner): boolean =>
   );
 
 /**
- * Enforces Kueue's limit on run time. As with `maxRunSeconds`, time without a Pod on a node does not count.
+ * Enforces Kueue's label for the maximum run time of a Job, another owner or a single Pod. Only the
+ * time counts in which the owner has a Pod on a node. The watch notes the *run* of each Pod, from
+ * its start to its end. A reconcile finds the object that has the limit, adds the finished runs to
+ * an annotation on it, and stops it once the time is used up.
  * Guarantees: a run whose end no operator saw, and that left no Pod, is not counted.
  */
 export class RunLimits implements Controller {
@@ -88,14 +91,17 @@ export class RunLimits implements Controller {
     return hasQueues(this.#options.world.namespaces.get({ name })?.metadata);
   }
 
+  /** Notes the start or the end of a Pod's run. Returns the key of its owner if there is news. */
   readonly #see = ({ kind, object: pod }: Pick<CacheEvent<Pod>, 'kind' | 'object'>): string[] => {
     const { world, clock } = this.#options;
     const { namespace = '', uid = '' } = pod.metadata;
     const startMs = pod.guest && this.#hasQueues(pod) ? timeOf(pod.status?.startTime) : undefined;
     if (startMs === undefined && this.#runs.size === 0) return [];
     const controller = controllerOf(pod);
-    const owner =
-      queuedKindOf(controller) && (enabledGangOwnerOf(pod, world.gangsOf) ?? controller);
+    // The runs count for an owner only if Kueue knows its kind. Any other Pod counts alone.
+    const owner = queuedKindOf(controller)
+      ? (enabledGangOwnerOf(pod, world.gangsOf) ?? controller)
+      : undefined;
     const key = owner ? ownerKeyOf(namespace, owner) : `Pod/${namespace}/${uid}`;
     const runs = this.#runs.get(key) ?? new Map<string, PodRun>();
     const known = runs.get(uid);
@@ -106,18 +112,21 @@ export class RunLimits implements Controller {
       return [key];
     }
     if (startMs === undefined || (!owner && maxRunSecondsOf(pod) === undefined)) return [];
+    // A new leader also counts the Pods that had ended before it listed them.
     if (!isRunning && kind !== 'added') return [];
     const endMs = killRequestedMs(pod) ?? timeOf(exitOf(pod)?.finishedAt) ?? startMs;
     // The clock of a node may be wrong, but the Pod started between its admission and now.
     const sinceMs = Math.max(startMs, pod.guest?.admittedAtMs ?? 0);
     const run = { pod, startMs: Math.min(sinceMs, clock.nowMs()) };
-    this.#runs.set(key, runs.set(uid, { ...run, endMs: isRunning ? undefined : endMs }));
+    runs.set(uid, { ...run, endMs: isRunning ? undefined : endMs });
+    this.#runs.set(key, runs);
     return [key];
   };
 
   async reconcile(key: string): Promise<WorkResult> {
     const byPod = this.#runs.get(key) ?? new Map<string, PodRun>();
-    const [runs, nowMs] = [[...byPod.values()], this.#options.clock.nowMs()];
+    const runs = [...byPod.values()];
+    const nowMs = this.#options.clock.nowMs();
     const { pod } = runs.findLast(({ endMs }) => endMs === undefined) ?? runs.at(-1) ?? {};
     const limited = pod && this.#hasQueues(pod) ? await this.#findLimited(pod) : undefined;
     const delayMs =
@@ -188,10 +197,12 @@ export class RunLimits implements Controller {
     const running = runs.filter(({ endMs }) => endMs === undefined);
     return new Set(
       running.flatMap(({ pod }) => {
-        // The record of a gang's member has the limit of its owner, not that of a Job in between.
+        // The admission of a gang's member records the limit of the gang's owner, such as a JobSet.
+        // That says nothing about a Job between the two.
         const isBetween =
           ref === BATCH_JOBS && enabledGangOwnerOf(pod, this.#options.world.gangsOf);
         const seconds = ref === PODS || isBetween ? undefined : admittedAsOf(pod)?.maxRunSeconds;
+        // The record has 0 if there was no limit.
         return seconds === undefined ? [] : seconds || Number.POSITIVE_INFINITY;
       }),
     );

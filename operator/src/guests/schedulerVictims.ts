@@ -12,6 +12,7 @@ import { chargedTaskOf, type TaskView } from '../tasks/taskView.ts';
 import { givesWay } from './rules/needs.ts';
 import { isSchedulersVictim } from './rules/nominations.ts';
 
+/** A Pod that kube-scheduler has preempted, for a Pod that is not known yet. */
 interface Sighting {
   readonly victim: Pod;
   /** The admitted guests of a higher Pod priority that had no node when the victim was chosen. */
@@ -32,6 +33,7 @@ export function createSchedulerVictimRecorder(tools: RecordTools): Controller {
   const { world, clock } = tools;
   const sightings = new BoundedMap<string, Sighting>(MAX_SIGHTINGS);
   const see = (victim: Pod): readonly string[] => {
+    // A guest that was admitted without a node is meant to displace such Pods, so that is not recorded.
     const isExpendable = givesWay(victim) || chargedTaskOf(victim) === undefined;
     const suspects = world.pods
       .byIndex('unboundGuest', 'admitted')
@@ -56,6 +58,7 @@ export function createSchedulerVictimRecorder(tools: RecordTools): Controller {
     ],
     async reconcile(key) {
       const { victim, suspects = [], untilMs = 0 } = sightings.get(key) ?? {};
+      // The preemptor is the suspect that is charged on the victim's node.
       const preemptor = suspects
         .flatMap((pod) => chargedTaskOf(world.pods.get(pod.metadata) ?? pod) ?? [])
         .find(({ agent }) => agent === victim?.spec.nodeName);
@@ -67,12 +70,14 @@ export function createSchedulerVictimRecorder(tools: RecordTools): Controller {
   };
 }
 
+/** Writes the preemption into the status of both workloads, and reports it in events. */
 async function record(tools: RecordTools, preemptor: TaskView, victim: Pod): Promise<void> {
   const { jobKey: by = '', agent, instance, resources } = preemptor;
   const { uid = '' } = victim.metadata;
   const pod = cacheKey(victim.metadata);
   const task = chargedTaskOf(victim);
-  const [id, at] = [`kube-scheduler.${uid}`, isoTime(tools.clock.nowMs())];
+  const id = `kube-scheduler.${uid}`;
+  const at = isoTime(tools.clock.nowMs());
   const message = `kube-scheduler preempted ${pod} on ${agent} for ${preemptor.key}, which had no capacity after its admission; a PriorityClass with preemptionPolicy Never prevents this`;
   if (task) {
     const cause = { code: 'KubeScheduler' } as const;

@@ -16,8 +16,10 @@ const Use = z.object({
 });
 
 /**
- * What a role still owes for a protected Pod. A new leader cannot derive that. The Pod does not show
- * its former size, the evicted Pods are gone, and a lowered Quota would explain the excess as well.
+ * A protected Pod that has exceeded a limit stays, and Mezzo evicts other Pods of its role instead.
+ * This record of that *debt* is kept in a ConfigMap, because a new leader cannot derive it. The Pod
+ * does not show its former size (`before`), the evicted Pods (`repaid`) are gone, and a lowered
+ * Quota would explain the excess as well.
  */
 export const StoredDebt = z.object({
   pod: z.object({ namespace: z.string(), name: z.string(), uid: z.string() }),
@@ -27,7 +29,7 @@ export const StoredDebt = z.object({
 });
 export type StoredDebt = z.infer<typeof StoredDebt>;
 
-/** Keeps the note far below the size of a ConfigMap. */
+/** Keeps the records far below the maximum size of a ConfigMap. */
 const MAX_PODS = 1000;
 
 export const useOf = ({ role, tier, agent, resources, revocable, reserved }: TaskView) => ({
@@ -47,8 +49,11 @@ export const chargedAs = (task: TaskView, use: z.infer<typeof Use>): TaskView =>
   agent: agentId(use.agent),
 });
 
-/** Returns the first debts that fit into the note. */
+/** Returns the first debts that together describe at most `MAX_PODS` Pods. */
 export function firstDebts(debts: readonly StoredDebt[]): readonly StoredDebt[] {
   let pods = 0;
-  return debts.filter(({ repaid }) => (pods += 1 + repaid.length) <= MAX_PODS);
+  return debts.filter(({ repaid }) => {
+    pods += 1 + repaid.length;
+    return pods <= MAX_PODS;
+  });
 }

@@ -41,8 +41,17 @@ export interface RolloutOptions extends GuestTools, Omit<ClusterSources, 'nowMs'
 /** An old Pod, and the agent on which the new Pod can start once the old Pod has ended. */
 interface Predecessor extends Pick<TaskView, 'agent'> {
   readonly task: TaskView;
-  /** The vacancies whose room or quota the new Pod needs as well. */
+  /**
+   * The vacancies whose room or quota the new Pod needs as well. A *vacancy* is the room of an old
+   * Pod that has stopped, which is held for its successor.
+   */
   readonly joined: readonly Vacancy[];
+}
+
+/** The state of a rollout just after an old Pod was evicted for a new one. */
+interface AfterEviction extends Pick<Progress, 'renewed'> {
+  /** The uids of the Deployment's remaining Pods. */
+  readonly others: readonly string[];
 }
 
 /** A new Pod waits this long for other room, and a PodSet is examined at most this often. */
@@ -65,8 +74,8 @@ const MAX_SETS = 10_000;
 export class StuckRollouts {
   readonly #options: RolloutOptions;
   readonly #justTried: ExpiringCache<true>;
-  /** By the uid of a new Pod for which an old Pod was evicted: how many new Pods served then, and the uids of the other Pods. */
-  readonly #served: ExpiringCache<{ renewed: number; others: readonly string[] }>;
+  /** By the uid of the new Pod. */
+  readonly #afterEviction: ExpiringCache<AfterEviction>;
   /** The keys of these two caches come from `attemptOf`. */
   readonly #beforeEviction: ExpiringCache<Progress | undefined>;
   readonly #notes: ExpiringCache<string | undefined>;
@@ -74,7 +83,7 @@ export class StuckRollouts {
   constructor(options: RolloutOptions) {
     this.#options = options;
     this.#justTried = new ExpiringCache(options.clock, MAX_SETS);
-    this.#served = new ExpiringCache(options.clock, MAX_SETS);
+    this.#afterEviction = new ExpiringCache(options.clock, MAX_SETS);
     this.#beforeEviction = new ExpiringCache(options.clock, MAX_SETS);
     this.#notes = new ExpiringCache(options.clock, MAX_SETS);
   }
@@ -83,6 +92,9 @@ export class StuckRollouts {
   readonly noteOn = ({ deployment }: Rollout): string | undefined =>
     this.#notes.get(attemptOf(deployment));
 
+  /**
+   * A step of a PodSet's reconcile. It acts for the first Pod of the new template that has waited.
+   */
   readonly makeRoom = async ({ key, rollout, pending, entries }: PodSetQueue): Promise<void> => {
     if (rollout === undefined) return;
     const nowMs = this.#options.clock.nowMs();
@@ -113,26 +125,36 @@ export class StuckRollouts {
     const { pod } = demand;
     const facts = this.#gather(rollout, pod);
     const step = decideRolloutStep(facts);
-    // While the room is held, the cache may still show the evicted Pod as serving.
+    // The last eviction is remembered until a Pod has made up for it. While its room is held, the
+    // cache may still show the evicted Pod as serving.
     const owed = facts.hasVacancy || isOwedPod(facts) ? facts.beforeEviction : undefined;
     this.#beforeEviction.set(attemptOf(rollout.deployment), owed, REPEAT_MS);
     if (this.#joinVacancies(rollout, demand)) return undefined;
     if (step.kind === 'wait') return step.note;
     if (!facts.ofOwner.gated.includes(pod)) return undefined;
-    // Another new Pod may have taken the room, which is progress too. And a service that has lost all
-    // its other Pods meanwhile has rightly used the room for an old one.
-    const { renewed = -1, others = [] } = this.#served.get(pod.metadata.uid ?? '') ?? {};
-    const wasDown = others.length > 0 && !uidsIn(facts).some((uid) => others.includes(uid));
-    if (!wasDown && renewed >= progressOf(facts).renewed)
+    if (this.#wasEvictionInVain(pod, facts))
       return `the rollout evicts no further Pod for up to ten minutes, because Pod ${pod.metadata.name} did not start in the capacity that was freed for it`;
     const { group, sinceMs } = demand.task;
     const wait = this.#options.preemption.poolWaits.waitOf(group, sinceMs);
     const findFor = (wanted: typeof group) =>
       this.#findPredecessor(step.candidates, { group: wanted, sinceMs }, rollout);
-    // The pools that `fallbackSeconds` leaves open come first.
-    const found = (wait && findFor(withPoolWait(group, wait.pools))) ?? findFor(group);
-    if (found || !rollout.growsTo) return found && (await this.#evict(rollout, demand, found));
+    // A Pod that still waits for its preferred pools tries those first.
+    const inPreferredPools = wait && findFor(withPoolWait(group, wait.pools));
+    const found = inPreferredPools ?? findFor(group);
+    if (found) return await this.#evict(rollout, demand, found);
+    if (!rollout.growsTo) return undefined;
     return 'the rollout evicts no old Pod, because the larger new Pod would not fit in its place; free the rest on the node of an old Pod, add capacity, or request less';
+  }
+
+  /** True if an old Pod was evicted for this new Pod recently, and the rollout has gained nothing. */
+  #wasEvictionInVain(pod: GuestPod, facts: RolloutFacts): boolean {
+    const last = this.#afterEviction.get(pod.metadata.uid ?? '');
+    if (last === undefined) return false;
+    // A service that has lost all its other Pods meanwhile has rightly used the room for an old one.
+    const { others, renewed } = last;
+    const wasDown = others.length > 0 && !uidsIn(facts).some((uid) => others.includes(uid));
+    // Another new Pod may have taken the room, which is progress too.
+    return !wasDown && progressOf(facts).renewed <= renewed;
   }
 
   /** Joins the vacancies of one agent if the new Pod is too large for each, but fits in them together. */
@@ -152,7 +174,9 @@ export class StuckRollouts {
     return parts !== undefined;
   }
 
-  /** Returns the cause and the remedy if the eviction is refused. */
+  /**
+   * Holds the room of an old Pod for the new one, and evicts it. Returns a note if that is refused.
+   */
   async #evict(
     rollout: Rollout,
     { pod, task }: GuestDemand,
@@ -179,7 +203,7 @@ export class StuckRollouts {
       for (const joined of found.joined) successors.release(joined);
       const facts = this.#gather(rollout, pod);
       const others = uidsIn(facts).filter((uid) => uid !== found.task.pod.metadata.uid);
-      this.#served.set(pod.metadata.uid ?? '', { ...progressOf(facts), others }, REPEAT_MS);
+      this.#afterEviction.set(pod.metadata.uid ?? '', { ...progressOf(facts), others }, REPEAT_MS);
       return undefined;
     }
     successors.release(vacancy);
@@ -227,7 +251,9 @@ export class StuckRollouts {
       !task.deleting && task.pod.guest?.isEvictable === true;
     const candidates = old.map(taskViewOf).filter(isEvictable);
     const wish = { candidates, count: 1, leaving: [], owed: 0 };
-    for (const joined of vacancies.length === 0 ? [[]] : prefixesOf(vacancies)) {
+    // The new Pod may need existing vacancies too. It tries the oldest, then the oldest two, and so on.
+    const choices = vacancies.length === 0 ? [[]] : prefixesOf(vacancies);
+    for (const joined of choices) {
       const served = new Set(joined.map(({ instance }) => instance));
       const { tasks, agents } = roomForUpdate(
         { ...cluster, currentSnapshot: cluster.snapshot },

@@ -12,7 +12,9 @@ import { CONCURRENT_READS, gatherClaimsOf } from './podSetClaims.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
 import { needsOf } from './rules/needs.ts';
 
-/** Reads the claims of Pods of one namespace, by shape. */
+/**
+ * Reads the volume and device claims of Pods of one namespace, once for all Pods of equal needs.
+ */
 export async function gatherSupposedClaims(
   sources: ReadTools,
   pods: readonly GuestPod[],
@@ -25,7 +27,10 @@ export async function gatherSupposedClaims(
   return claims;
 }
 
-/** Returns the demand of a PodSet that has only these waiting Pods, and for which no room is held. */
+/**
+ * Returns the pending tasks that these waiting Pods would become, for a preview. It makes the same
+ * decisions as a reconcile, for a PodSet that has no other Pods, no held room and no history.
+ */
 export function supposeDemand(
   { world, clock }: ReadTools,
   pods: readonly GuestPod[],

@@ -14,7 +14,7 @@ import { killTask } from '../tasks/killTask.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { CheckedTimes } from './checkedTimes.ts';
 import { decideMissedGate } from './decideMissedGate.ts';
-import { fitsLimits } from './decideOverruns.ts';
+import { fitsLimits, type Growth } from './decideOverruns.ts';
 import { gatherRoleTasks, type RoleTaskSources } from './gatherRoleTasks.ts';
 import { namespaceSettingsOf } from './guestBook.ts';
 import type { MissedAgents } from './missedAgents.ts';
@@ -41,22 +41,37 @@ interface Options extends RepaymentOptions, RoleTaskSources {
 /** A Pod that has added to its role's use without a check. It is forgotten once it fits or has ended. */
 interface Suspect {
   readonly pod: Pod;
+  /** What the Pod was charged before it changed; unset if it was charged nothing. */
   readonly before?: TaskView;
-  /** What the Pod did, as a predicate. */
+  /** One of `CAUSE`. */
   readonly cause: string;
-  /** When to try to stop it; infinity once it is stopping. */
+  /** When to try to stop the Pod, or `STOPPED`. Unset until it is found above a limit. */
   dueMs?: number;
   isReported?: boolean;
+  /** Set if the Pod is protected, so that other Pods are evicted in its place. */
   repayment?: Repayment;
 }
 
+/** A suspect, with what its Pod was charged before and what it is charged now. */
+interface SuspectGrowth extends Growth {
+  readonly uid: string;
+  readonly suspect: Suspect;
+}
+
+/** How a Pod got past the check. Messages put these words after "the Pod", and debts store them. */
+const CAUSE = {
+  ownNode: "did not pass Mezzo's gate",
+  missedGate: "started while Mezzo's gate was out of service",
+  boundLate: 'was bound while it waited for quota',
+  boundElsewhere: 'was bound to a node that Mezzo had not chosen',
+  resized: 'was resized',
+  relabelled: 'was relabelled',
+} as const;
+
+/** The `dueMs` of a Pod that is stopping, and so needs no further try. */
+const STOPPED = Number.POSITIVE_INFINITY;
 /** Limits span namespaces, so one reconcile judges all suspects. */
 const KEY = 'all';
-const OWN_NODE = "did not pass Mezzo's gate";
-const MISSED_GATE = "started while Mezzo's gate was out of service";
-const BOUND_LATE = 'was bound while it waited for quota';
-const BOUND_ELSEWHERE = 'was bound to a node that Mezzo had not chosen';
-const RESIZED = 'was resized';
 const CHECK_MS = 5_000;
 const REST_MS = 50;
 const STOPS_AT_ONCE = 16;
@@ -64,8 +79,8 @@ const STOPS_AT_ONCE = 16;
 export const MAX_GRACE_SECONDS = 30;
 
 /**
- * A Pod that sets its node gets no longer to stop than it has existed. No refusal stops Pods without
- * a controller, so a stream of them could otherwise do all its work in grace periods.
+ * A Pod that sets its own node gets a grace period no longer than its age. Mezzo cannot refuse Pods
+ * that have no controller, so a stream of them could otherwise do all its work in grace periods.
  */
 function graceSecondsOf(pod: Pod, nowMs: number): number {
   const most = Math.min(pod.spec.terminationGracePeriodSeconds ?? 30, MAX_GRACE_SECONDS);
@@ -73,7 +88,10 @@ function graceSecondsOf(pod: Pod, nowMs: number): number {
   return Math.min(most, Math.max(1, Math.floor((nowMs - createdMsOf(pod)) / 1000)));
 }
 
-/** A controller is let in again after this time, because its template may have become smaller. */
+/**
+ * A *refusal* makes the chart's admission policy reject the new Pods of a controller whose Pod was
+ * evicted. It ends after this time, because the template may have become smaller.
+ */
 export const REFUSAL_MS = 600_000;
 /**
  * If a controller creates Pods this long after its refusal, the chart's policy is missing. Each
@@ -82,9 +100,13 @@ export const REFUSAL_MS = 600_000;
 const WITHOUT_POLICY = { afterMs: 2_000, pauseMs: 60_000 };
 
 /**
- * Stops the Pods that pass a limit by avoiding the gate, by being bound to another node, or by
- * growing in place, and those that passed it during an outage. For a protected Pod it stops others of
- * the same role.
+ * Enforces limits on the Pods that got resources without the check of limits: by setting
+ * `nodeName`, by starting during an outage of the gate, by being bound to another node, or by a
+ * resize.
+ *
+ * The watches note such Pods as *suspects*. A reconcile forgets those that fit within their limits,
+ * and stops the others. A protected Pod, such as a database, stays. Its role then has a *debt*,
+ * which it repays with other Pods.
  */
 export class TakeBackController implements Controller {
   readonly name = 'takeBack';
@@ -93,10 +115,11 @@ export class TakeBackController implements Controller {
   readonly #options: Options;
   readonly #refusals: Refusals;
   readonly #checked: CheckedTimes;
+  /** Stores the debts for the next leader. */
   readonly #debts: LeaderNote<StoredDebt>;
   /** By Pod uid, in the order of their changes. */
   readonly #suspects = new Map<string, Suspect>();
-  /** The Pods that have a node but no admission, until `#checked` has said whether they are news. */
+  /** The Pods that have a node but no admission, until `#checked` has said which need a check. */
   readonly #unadmitted = new Map<string | undefined, Pod>();
   /** The uids of the unbound Pods whose gate was removed under this leader, so by an administrator. */
   readonly #letThrough = new Set<string | undefined>();
@@ -120,27 +143,33 @@ export class TakeBackController implements Controller {
     this.#leadsSinceMs ??= this.#options.clock.nowMs();
     await this.#checked.refresh();
     for (const debt of await this.#debts.inherit()) this.#inherit(debt);
-    for (const pod of this.#checked.isLoaded ? this.#unadmitted.values() : []) {
-      const isNews = this.#checked.note(pod);
-      const isLetThrough = this.#letThrough.delete(pod.metadata.uid);
-      if (isNews && !isLetThrough)
-        this.#suspect({ pod, cause: avoidsGate(pod) ? OWN_NODE : MISSED_GATE });
-      this.#unadmitted.delete(pod.metadata.uid);
-    }
+    if (this.#checked.isLoaded) this.#suspectUnadmitted();
     try {
       await this.#judge();
     } finally {
       await this.#saveDebts();
     }
     await this.#refusals.lift();
-    const open = Array.from(this.#suspects.values(), ({ pod }) => pod);
-    await this.#checked.save([...open, ...this.#unadmitted.values()]);
+    const suspected = Array.from(this.#suspects.values(), ({ pod }) => pod);
+    await this.#checked.save([...suspected, ...this.#unadmitted.values()]);
     const isSaved = this.#checked.isSaved && this.#debts.isSaved;
     return this.#suspects.size + this.#refusals.size === 0 && isSaved
       ? { kind: 'awaitChange', restMs: REST_MS }
       : { kind: 'requeueAfter', delayMs: CHECK_MS, restMs: REST_MS };
   }
 
+  /** Suspects the Pods without an admission, except those that were checked or let through. */
+  #suspectUnadmitted(): void {
+    for (const pod of this.#unadmitted.values()) {
+      const needsCheck = this.#checked.note(pod);
+      const wasLetThrough = this.#letThrough.delete(pod.metadata.uid);
+      if (needsCheck && !wasLetThrough)
+        this.#suspect({ pod, cause: avoidsGate(pod) ? CAUSE.ownNode : CAUSE.missedGate });
+      this.#unadmitted.delete(pod.metadata.uid);
+    }
+  }
+
+  /** Goes on with a debt that a former leader has stored. */
   #inherit({ pod: metadata, cause, before, repaid }: StoredDebt): void {
     const task = this.#taskOf({ metadata });
     if (task === undefined) return;
@@ -163,13 +192,21 @@ export class TakeBackController implements Controller {
     return this.#debts.save(firstDebts(debts));
   }
 
-  async #judge(): Promise<void> {
-    const growths = [...this.#suspects].flatMap(([uid, suspect]) => {
+  /** Forgets the suspects that have ended. Returns the others, as far as their role is known. */
+  #reviewSuspects(): readonly SuspectGrowth[] {
+    const growths: SuspectGrowth[] = [];
+    for (const [uid, suspect] of this.#suspects) {
       const after = this.#taskOf(suspect.pod);
       if (after === undefined) this.#suspects.delete(uid);
-      else if (awaitsOwner(after.pod)) return [];
-      return after === undefined ? [] : [{ uid, suspect, before: suspect.before, after }];
-    });
+      else if (!awaitsOwner(after.pod))
+        growths.push({ uid, suspect, before: suspect.before, after });
+    }
+    return growths;
+  }
+
+  /** Stops the suspects that exceed a limit, and evicts other Pods for those that are spared. */
+  async #judge(): Promise<void> {
+    const growths = this.#reviewSuspects();
     if (growths.length === 0) return;
     const {
       spared = [],
@@ -177,22 +214,23 @@ export class TakeBackController implements Controller {
       others = [],
     } = Object.groupBy(growths, ({ suspect, after }) => {
       if (suspect.repayment || this.#isSpared(after, suspect)) return 'spared';
-      return suspect.cause === MISSED_GATE ? 'missed' : 'others';
+      return suspect.cause === CAUSE.missedGate ? 'missed' : 'others';
     });
     const consumption = this.#options.consumption();
     const tasksOf = gatherRoleTasks(this.#options);
     const { overruns, repaid } = decideMissedGate(consumption, { missed, others }, tasksOf);
+    // `repaid` are Pods that their role needs. They stay, although they do not fit yet.
     spared.push(...repaid);
     const isRepaid = new Set(repaid);
-    const liable = [...missed, ...others];
-    for (const growth of liable)
+    const checked = [...missed, ...others];
+    for (const growth of checked)
       if (!overruns.has(growth) && !isRepaid.has(growth)) this.#suspects.delete(growth.uid);
     await tryEach(
       [...overruns],
       ([{ suspect, after }, overrun]) => this.#takeBack(suspect, after, overrun),
       STOPS_AT_ONCE,
     );
-    const evicted = liable.filter(({ suspect }) => suspect.dueMs === Number.POSITIVE_INFINITY);
+    const evicted = checked.filter(({ suspect }) => suspect.dueMs === STOPPED);
     const stopped = new Set(evicted.map(({ uid }) => uid));
     for (const { uid, suspect, ...growth } of spared) {
       suspect.repayment ??= new Repayment(this.#options, suspect.cause);
@@ -204,7 +242,9 @@ export class TakeBackController implements Controller {
     const { kind, object: pod } = event;
     if (kind === 'deleted') this.#letThrough.delete(pod.metadata.uid);
     if (event.kind !== 'modified')
-      return kind === 'added' && avoidsGate(pod) ? this.#suspect({ pod, cause: OWN_NODE }) : [];
+      return kind === 'added' && avoidsGate(pod)
+        ? this.#suspect({ pod, cause: CAUSE.ownNode })
+        : [];
     const { previous } = event;
     this.#options.missed.addIfMissed(previous, pod);
     if (hasAdmissionGate(previous) && pod.guest?.isUngated) this.#letThrough.add(pod.metadata.uid);
@@ -215,15 +255,15 @@ export class TakeBackController implements Controller {
   };
 
   #seeGrowth(previous: Pod, pod: Pod): readonly string[] {
-    if (isBoundWhileWaiting(previous, pod)) return this.#suspect({ pod, cause: BOUND_LATE });
+    if (isBoundWhileWaiting(previous, pod)) return this.#suspect({ pod, cause: CAUSE.boundLate });
     const before = liveTaskOf(previous);
     if (before === undefined) return [];
     const agent = ignoredAgentOf(previous, pod);
     if (agent !== undefined)
-      return this.#suspect({ pod, before: { ...before, agent }, cause: BOUND_ELSEWHERE });
-    if (hasGrown(previous, pod)) return this.#suspect({ pod, before, cause: RESIZED });
+      return this.#suspect({ pod, before: { ...before, agent }, cause: CAUSE.boundElsewhere });
+    if (hasGrown(previous, pod)) return this.#suspect({ pod, before, cause: CAUSE.resized });
     return isRelabelled(previous, pod) && (avoidsGate(pod) || this.#checked.isAfterLabel(pod))
-      ? this.#suspect({ pod, before, cause: 'was relabelled' })
+      ? this.#suspect({ pod, before, cause: CAUSE.relabelled })
       : [];
   }
 
@@ -249,32 +289,37 @@ export class TakeBackController implements Controller {
     return isHeldToLimits(pod, admits) ? liveTaskOf(pod) : undefined;
   }
 
-  /** A resize also spares a database that is never preempted anyway, such as one without a controller. */
+  /**
+   * True if the Pod stays above the limit, and other Pods of its role are evicted instead. After a
+   * resize this holds for every protected database, also for one that is never preempted anyway.
+   */
   #isSpared({ pod, tier }: TaskView, { cause }: Suspect): boolean {
     if (pod.guest === undefined || tier === 'revocable') return false;
-    if (cause === BOUND_ELSEWHERE && isIrreplaceable(pod as GuestPod)) return true;
-    if (cause !== RESIZED) return pod.guest.isProtected === true;
+    if (cause === CAUSE.boundElsewhere && isIrreplaceable(pod as GuestPod)) return true;
+    if (cause !== CAUSE.resized) return pod.guest.isProtected === true;
     return isProtectedStateful(pod, namespaceSettingsOf(this.#options.world, pod).protectsStateful);
   }
 
+  /** Stops a Pod once that is due. `overrun` is a clause that names the exceeded limit. */
   async #takeBack(suspect: Suspect, task: TaskView, overrun: string): Promise<void> {
     const { kube, clock } = this.#options;
     const { pod } = task;
     if (!hasNode(pod)) return;
     const why = `${suspect.cause} and ${overrun}`;
-    if (suspect.dueMs === undefined && suspect.cause === BOUND_ELSEWHERE && suspect.before)
+    // The Pod's replacement should avoid the node that kube-scheduler did not use.
+    if (suspect.dueMs === undefined && suspect.cause === CAUSE.boundElsewhere && suspect.before)
       this.#options.missed.add(suspect.before);
     suspect.dueMs ??= isGuestPod(pod) ? await this.#refuseReplacements(suspect, task, why) : 0;
     if (clock.nowMs() < suspect.dueMs) return;
     const graceSeconds = graceSecondsOf(pod, clock.nowMs());
     // The author of this Pod has done nothing wrong, so its Job must not count a failure.
-    if (pod.guest && [BOUND_LATE, BOUND_ELSEWHERE].includes(suspect.cause))
-      await untrack(kube, pod, clock.nowMs());
+    const isBlameless = suspect.cause === CAUSE.boundLate || suspect.cause === CAUSE.boundElsewhere;
+    if (pod.guest && isBlameless) await untrack(kube, pod, clock.nowMs());
     if (isGuestPod(pod)) return this.#evict(suspect, task, { why, graceSeconds });
     if (task.deleting) return;
     const order = { why: `its Pod ${why}`, nowMs: clock.nowMs(), graceSeconds };
     await killTask(this.#options, task, { ...order, cause: 'taskOverLimit' });
-    suspect.dueMs = Number.POSITIVE_INFINITY;
+    suspect.dueMs = STOPPED;
   }
 
   /** Keeps the Pod's controller from replacing it until it fits. Returns when to evict the Pod. */
@@ -282,7 +327,7 @@ export class TakeBackController implements Controller {
     const { clock, consumption } = this.#options;
     const pod = task.pod as GuestPod;
     // If the gate has failed under this leader, the replacement would get none either.
-    const gateFails = cause === MISSED_GATE && createdMsOf(pod) > (this.#leadsSinceMs ?? 0);
+    const gateFails = cause === CAUSE.missedGate && createdMsOf(pod) > (this.#leadsSinceMs ?? 0);
     const answer = `Mezzo refuses this controller's Pods until they fit, because Pod ${pod.metadata.name} ${why}; stop other Pods of the role, or raise the Quota`;
     const refusal = avoidsGate(pod) || gateFails ? refusalFor(pod, answer) : undefined;
     if (refusal === undefined) return 0;
@@ -292,8 +337,8 @@ export class TakeBackController implements Controller {
       await this.#refusals.hold(refusal, isNeeded);
       return 0;
     }
-    const lateMs = createdMsOf(pod) - sinceMs;
-    return lateMs > WITHOUT_POLICY.afterMs ? clock.nowMs() + WITHOUT_POLICY.pauseMs : 0;
+    const createdAfterMs = createdMsOf(pod) - sinceMs;
+    return createdAfterMs > WITHOUT_POLICY.afterMs ? clock.nowMs() + WITHOUT_POLICY.pauseMs : 0;
   }
 
   async #evict(
@@ -302,12 +347,12 @@ export class TakeBackController implements Controller {
     { why, graceSeconds }: { readonly why: string; readonly graceSeconds: number },
   ): Promise<void> {
     const { clock, recorder } = this.#options;
-    const cause = suspect.cause === MISSED_GATE ? 'outageExcess' : 'guestOverLimit';
+    const cause = suspect.cause === CAUSE.missedGate ? 'outageExcess' : 'guestOverLimit';
     const order = { cause, why: `it ${why}`, nowMs: clock.nowMs(), graceSeconds } as const;
     const outcome = await killTask(this.#options, task, order).catch(ignoring('conflict'));
     if (outcome === undefined) return;
     if (outcome.kind === 'stopped') {
-      suspect.dueMs = Number.POSITIVE_INFINITY;
+      suspect.dueMs = STOPPED;
       return;
     }
     suspect.dueMs = clock.nowMs() + CHECK_MS;

@@ -36,7 +36,10 @@ export interface UnboundOptions extends GuestTools {
   readonly consumption: () => Consumption;
 }
 
-/** Looks after the guests that kube-scheduler does not bind where Mezzo has made room for them. */
+/**
+ * Handles the guests that kube-scheduler does not bind to the node that Mezzo has chosen, and those
+ * of other schedulers. The methods that take a queue are steps of a PodSet's reconcile.
+ */
 export class UnboundGuests {
   readonly #options: UnboundOptions;
 
@@ -44,6 +47,10 @@ export class UnboundGuests {
     this.#options = options;
   }
 
+  /**
+   * Says whether an admitted Pod without a node keeps its room, waits again, or only keeps its
+   * quota.
+   */
   stepOf(pod: GuestPod): UnboundStep | undefined {
     const { clock, consumption } = this.#options;
     return decideUnbound(pod, {
@@ -64,7 +71,8 @@ export class UnboundGuests {
       // kube-scheduler removes the nomination after a failed try, and would give the room to others.
       if (kind === 'keep' && !pod.status?.nominatedNodeName) await nominate(kube, pod, chosen);
       if (kind === 'keep' || kind === undefined) return;
-      // Node autoscalers ignore a nominated Pod. The nomination of another node is kube-scheduler's.
+      // Node autoscalers ignore a nominated Pod, so Mezzo withdraws its nomination. If the Pod names
+      // another node, kube-scheduler has nominated it, and that stays.
       const isOurs = pod.status?.nominatedNodeName === chosen;
       const current = isOurs ? await nominate(kube, pod, undefined) : pod;
       const annotations = {
@@ -99,7 +107,7 @@ export class UnboundGuests {
   readonly admitForOtherSchedulers = ({
     blocked,
     entries,
-    unbound: earlier,
+    unbound,
   }: PodSetQueue): Promise<void> => {
     const { launcher, clock, consumption } = this.#options;
     const due = [...blocked.keys()].filter((pod) => blocked.get(pod) === AWAITS_QUOTA);
@@ -107,8 +115,8 @@ export class UnboundGuests {
     const admitting = new Set(launcher.assumed().map(uidOf));
     const isAdmitting = (pod: GuestPod): boolean => admitting.has(uidOf(pod));
     const limits = consumption();
-    const admitted = [...earlier, ...due.filter(isAdmitting)];
-    let unbound = sumOf(admitted.map((pod) => taskViewOf(pod).resources));
+    const admitted = [...unbound, ...due.filter(isAdmitting)];
+    let withoutNode = sumOf(admitted.map((pod) => taskViewOf(pod).resources));
     for (const pod of due.filter((each) => !isAdmitting(each))) {
       const task = taskViewOf(pod);
       if (!fitsLimits(limits, task)) break;
@@ -116,11 +124,12 @@ export class UnboundGuests {
       const { group } = needsOf(pod);
       // Pods without a node are charged in the default pool, but may be bound in any other.
       const hasQuota = (pool: string): boolean =>
-        fitsLimits(limits, task, { pool, unbound: pool === DEFAULT_POOL.name ? {} : unbound });
+        fitsLimits(limits, task, { pool, unbound: pool === DEFAULT_POOL.name ? {} : withoutNode });
       const recorded = asAdmittedGuest(pod, { instance, group }, clock.nowMs());
+      // A node affinity keeps the Pod in the pools in which it has quota. There may be none.
       const placed = pinUnplaced(this.#options, recorded, group, hasQuota);
       if (placed === undefined) continue;
-      unbound = add(unbound, task.resources);
+      withoutNode = add(withoutNode, task.resources);
       const annotations = { ...placed.metadata.annotations, [ANNOTATION.agent]: NO_AGENT };
       const launch = { ...placed, metadata: { ...placed.metadata, annotations } };
       // A failed admission leaves the Pod gated, so the next reconcile tries again.

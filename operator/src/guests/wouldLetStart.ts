@@ -14,28 +14,33 @@ export interface StartOptions extends Pick<GuestTools, 'world'> {
   readonly preemption: Pick<PreemptionAnswers, 'contenders' | 'hasRoomFor'>;
 }
 
+const NONE_STOPPED = [] as const;
+
 /**
  * Whether the eviction of a gang's placed members would let something start that cannot start now: a
  * waiting task, the minimum of another gang, or this gang as a whole in any pool or topology domain.
  */
 export function wouldLetStart({ world, preemption }: StartOptions, placed: readonly GuestPod[]) {
   const stopped = placed.map(taskViewOf);
-  const untied = memoize((group: TaskGroup) => {
+  // Once no member runs, nothing ties the gang to its present pool or topology domain.
+  const withoutTies = memoize((group: TaskGroup) => {
     const constraints = group.constraints.filter(({ ofGang }) => !ofGang);
     return withGangPools(world, { ...group, constraints });
   });
-  const replacementOf = (pod: GuestPod, like: PendingTask): PendingTask => {
-    const gang = like.group.gang && { gang: gangOfMember(like.group.gang, pod) };
-    return { ...like, group: { ...needsOf(pod).group, ...guestRulesOf(pod), ...gang } };
+  const replacementOf = (pod: GuestPod, waiting: PendingTask): PendingTask => {
+    const { gang } = waiting.group;
+    const group = { ...needsOf(pod).group, ...guestRulesOf(pod) };
+    return { ...waiting, group: gang ? { ...group, gang: gangOfMember(gang, pod) } : group };
   };
   return preemption.contenders().some(({ tasks }) => {
-    const isOwn = tasks[0].group.jobKey === stopped[0]?.jobKey;
-    const after = isOwn
+    const isSameGang = tasks[0].group.jobKey === stopped[0]?.jobKey;
+    const afterEviction = isSameGang
       ? [...tasks, ...placed.map((pod) => replacementOf(pod, tasks[0]))].map((task) => ({
           ...task,
-          group: untied(task.group),
+          group: withoutTies(task.group),
         }))
       : tasks;
-    return preemption.hasRoomFor(inPlanOrder(after), stopped) && !preemption.hasRoomFor(tasks, []);
+    const fitsAfterEviction = preemption.hasRoomFor(inPlanOrder(afterEviction), stopped);
+    return fitsAfterEviction && !preemption.hasRoomFor(tasks, NONE_STOPPED);
   });
 }
