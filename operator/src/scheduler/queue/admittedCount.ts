@@ -47,8 +47,9 @@ export class AdmissionCheck {
     if (demand === undefined) return 0;
     const key = keyOf(workload, demand.templateHash);
     const countOf = (pods = 0) => Math.max(0, Math.min(tasks.length, pods - alreadyPlanned));
-    const late = countOf(this.#cache.takeLate(key)?.pods);
-    if (late > 0) return late;
+    // An earlier check may have answered after its caller had stopped waiting.
+    const lateCount = countOf(this.#cache.takeLate(key)?.pods);
+    if (lateCount > 0) return lateCount;
     const refusal = this.#cache.fresh(key)?.answer;
     if (refusal !== undefined && refusal.pods <= alreadyPlanned) return 0;
     const { namespace = '' } = workload.object.metadata;
@@ -92,7 +93,7 @@ function decideAnswer({ limit }: Admission, { demand, wanted }: Asked): Answer {
 
 const demandsOf = ({ pending, successors = [] }: Workload) => pending.concat(successors);
 
-/** Workloads share no answer, because each finds other Pods promised under the ResourceQuotas. */
+/** Workloads share no answer, because each must leave room in the ResourceQuotas for the others' Pods. */
 const keyOf = ({ key, uid }: Workload, templateHash: string): DryRunKey => ({
   shape: `${key}/${uid}/${templateHash}`,
 });

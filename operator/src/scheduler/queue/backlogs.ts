@@ -1,3 +1,12 @@
+/**
+ * Keeps a long queue cheap. Workloads that differ only in their names and waiting times form a
+ * *backlog*, sorted by urgency. Placement, passes and reports examine only its first `FRONT` members,
+ * the *front*, because a member behind the front can get nothing that the front cannot.
+ *
+ * A member *leaves* when it gets room, or when anything else sets it apart. It is then examined by
+ * itself, and the next member moves up.
+ */
+
 import { countWhile } from '../../../../common/model/countWhile.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
@@ -43,19 +52,16 @@ export const headOf = ({ members }: Backlog): PendingTask => (members[0] as Memb
 export const tasksBehind = ({ members }: Backlog, count = members.length): readonly PendingTask[] =>
   members.slice(FRONT, FRONT + count).flatMap(({ demands }) => demands.map(({ task }) => task));
 
-/**
- * Orders the workloads that differ only in their names and waiting times. Each such set is a
- * *backlog*. Placement, passes and reports examine only its *front*, because a member behind it can
- * get nothing that the front cannot. A member *leaves* when it gets room, or when anything else sets
- * it apart. It is then examined by itself, and the next member moves up.
- */
 export class Backlogs {
   /** The backlogs that are longer than their front. */
   readonly long = new Set<Backlog>();
   readonly #options: Options;
   readonly #byKey = new Map<string, Backlog>();
   readonly #members = new Map<string, Member>();
-  /** The waiting workloads that have left. If they returned, they could block a front by turns. */
+  /**
+   * The workloads that have left, and still wait. They may not return, or they could fill a front by
+   * turns.
+   */
   readonly #left = new Set<string>();
 
   constructor(options: Options) {
@@ -94,11 +100,15 @@ export class Backlogs {
     this.#left.add(key);
     this.#moveFront(member.backlog);
     if (!wasBehind) return member.backlog.members[FRONT - 1];
+    // The workload is no longer behind a front, so it must be examined from now on.
     this.#options.onMove(member);
     return undefined;
   }
 
-  /** Lets the members of each front leave that no longer stand for those behind them. */
+  /**
+   * Removes each member of a front whose key has changed, because it no longer stands for those
+   * behind it.
+   */
   review(): void {
     for (const { members, key } of this.long)
       for (let at = 0; at < FRONT && members.length > FRONT; ) {
@@ -141,7 +151,10 @@ export class Backlogs {
     setBehind(member, false);
   }
 
-  /** Assumes: at most one member was removed, and one inserted, since the last call. */
+  /**
+   * Corrects `isBehind` of the two members at the end of the front.
+   * Assumes: at most one member was removed, and one inserted, since the last call.
+   */
   #moveFront(backlog: Backlog): void {
     const { members, key } = backlog;
     if (members.length === 0) this.#byKey.delete(key);

@@ -12,7 +12,7 @@ import { MAX_WAIT_MS } from './launches.ts';
 
 type Options = Pick<SchedulerTools, 'world' | 'clock' | 'workloads'>;
 
-/** The first tasks of the workloads whose controllers are deciding whether they are still blocked. */
+/** The first task of each awaited workload, by the workload's key, and the end of the wait. */
 interface AwaitedTasks {
   readonly tasks: Map<string, PendingTask>;
   untilMs: number;
@@ -21,13 +21,14 @@ interface AwaitedTasks {
 const causeKeyOf = ({ task, cause }: BlockedTask): string => `${task.group.role} ${cause}`;
 
 /**
- * Keeps the places of the workloads that cannot start, whatever room there is. They have no pending
- * tasks, and return one by one as their controllers decide them again. If a limit rises from 0 to 1
- * for ten such jobs, the first to return would start, and each higher one would then preempt.
+ * Keeps the places in the queue of *blocked* workloads: those that cannot start whatever room there
+ * is, for example because their role's limit is 0. They have no pending tasks, and return to the
+ * queue one by one, as their controllers reconcile them. If that limit rises to 1 for ten jobs, the
+ * first to return would start, and each job of a higher priority would then preempt.
  *
- * So when a block may have ended, the workload is *awaited* until its next decision, and no task
- * passes it. That takes milliseconds, also if it stays blocked. A decision can hang, as on a webhook,
- * so the wait ends when no awaited workload has returned for `MAX_WAIT_MS`.
+ * So when a block may have ended, the workload is *awaited* until its controller has decided, and no
+ * task passes it. That takes milliseconds, also if it stays blocked. A decision can hang, as on a
+ * webhook, so the wait ends when no awaited workload has returned for `MAX_WAIT_MS`.
  */
 export class BlockedWorkloads {
   readonly #options: Options;
@@ -52,16 +53,22 @@ export class BlockedWorkloads {
 
   /** Records a decision about a workload. Returns true if the workload was awaited. */
   set(key: string, workload: Workload | undefined): boolean {
-    const [before, after] = [this.#blocked.get(key), workload?.blockedTask];
+    const before = this.#blocked.get(key);
+    const after = workload?.blockedTask;
     if (before !== undefined && before === after) return false;
     this.#store(key, after);
-    const role = after?.cause === before?.cause ? undefined : workload?.pending[0]?.task.group.role;
+    const hasOtherCause = after?.cause !== before?.cause;
+    // The role in which the workload has pending tasks, now that its block has ended.
+    const role = hasOtherCause ? workload?.pending[0]?.task.group.role : undefined;
     const wasAwaited = this.isAwaited(key);
-    for (const [path, awaited] of wasAwaited ? this.#awaited : []) {
-      if (awaited.tasks.delete(key) && workload?.pending.length) awaited.untilMs = this.#deadline();
-      if (awaited.tasks.size === 0) this.#awaited.delete(path);
-    }
-    // Other causes, such as a parent job or a claim, are seen to end when their first workload returns.
+    if (wasAwaited)
+      for (const [path, awaited] of this.#awaited) {
+        const wasListed = awaited.tasks.delete(key);
+        if (wasListed && workload?.pending.length) awaited.untilMs = this.#deadline();
+        if (awaited.tasks.size === 0) this.#awaited.delete(path);
+      }
+    // The constructor watches only roles, quotas and reservations. Any other cause, such as a parent job
+    // or a claim, is seen to end when its first workload returns. Then await the others with that cause.
     if (before !== undefined && role !== undefined && !wasAwaited)
       for (const { task } of this.#byCause.get(causeKeyOf(before)) ?? [])
         this.await({ ...task, group: { ...task.group, role } });
@@ -82,8 +89,10 @@ export class BlockedWorkloads {
   }
 
   /**
-   * True if an awaited task may come before this one. Between the sub-roles of a changed role the
-   * shares decide, so each waits for the others, except with an essential task or a higher tier.
+   * True if the task of `turn` must wait, because an awaited task may come before it. Within one
+   * role, the order of the queue decides. Between two sub-roles of a changed role, the shares will
+   * decide. So the task waits for the other sub-role too, unless it is essential or has the higher
+   * rank.
    */
   delays(turn: Turn, turnOf: (task: PendingTask) => Turn): boolean {
     const { role, jobKey } = turn.task.group;
@@ -113,8 +122,10 @@ export class BlockedWorkloads {
   #store(key: string, blocked: BlockedTask | undefined): void {
     const before = this.#blocked.get(key);
     if (before) removeFrom(this.#byCause, causeKeyOf(before), before);
-    if (blocked === undefined) return void this.#blocked.delete(key);
-    this.#blocked.set(key, blocked);
-    entryOf(this.#byCause, causeKeyOf(blocked), () => new Set()).add(blocked);
+    if (blocked === undefined) this.#blocked.delete(key);
+    else {
+      this.#blocked.set(key, blocked);
+      entryOf(this.#byCause, causeKeyOf(blocked), () => new Set()).add(blocked);
+    }
   }
 }

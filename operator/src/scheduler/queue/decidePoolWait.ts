@@ -12,11 +12,15 @@ export interface PoolChoice extends Pool {
   readonly hasFit: boolean;
   /** When its oldest working node was created, or infinity. */
   readonly hasNodesSinceMs: number;
-  /** Set if it stands for all further pools of a Pool with `byLabel`. It has that Pool's name. */
+  /**
+   * A Pool object with `byLabel` defines one pool for each value of that label, named
+   * `<Pool>/<value>`. This field is set on the one entry that stands for all values not seen yet. It
+   * has the object's name.
+   */
   readonly otherValues?: { readonly key: string; readonly except: readonly string[] };
 }
 
-/** The choices of a task, as `PoolStep`s. */
+/** The pools of a task in *steps*. A step has pools that the task likes equally. The best step is first. */
 export type PoolChoices = readonly (readonly PoolChoice[])[];
 
 export interface PoolWait {
@@ -45,6 +49,7 @@ interface WaitFacts {
  */
 export function decidePoolWait(group: TaskGroup, facts: WaitFacts): PoolWait | undefined {
   const { choices, consumption, sinceMs, nowMs, heldIn } = facts;
+  // A framework chooses its agents itself, and a `perAgent` task belongs on one agent.
   if (group.offer || group.constraints.some(({ perAgent }) => perAgent)) return undefined;
   const needed = times(group.resources, group.gang?.choosesPool ? partMinimumOf(group.gang) : 1);
   // At its cluster limit a role can start only in reserved room, and a new node brings none.
@@ -57,6 +62,7 @@ export function decidePoolWait(group: TaskGroup, facts: WaitFacts): PoolWait | u
   const possible = choices.map((step) =>
     possibleIn(step, sinceMs).filter(({ hasFit }) => hasFit || canUseNewNode(group)),
   );
+  // The last possible step has nothing to fall back to, so the task does not wait for it.
   const last = possible.findLastIndex((step) => step.length > 0);
   let untilMs = sinceMs;
   for (const [at, step] of possible.slice(0, Math.max(0, last)).entries()) {
@@ -71,13 +77,16 @@ export function decidePoolWait(group: TaskGroup, facts: WaitFacts): PoolWait | u
 }
 
 /**
- * Returns the pools of a step that can run the task, or whose Pool has no node to judge by. A node
- * that came during the wait does not count against its pool: its devices may not be advertised yet.
+ * Returns the pools of a step that can run the task, or of whose Pool object no node exists to judge
+ * by. A node that came during the wait does not count against its pool: its devices may not be
+ * advertised yet.
  */
 export function possibleIn(step: readonly PoolChoice[], sinceMs: number): readonly PoolChoice[] {
-  const objectOf = ({ name }: Pool) => name.split('/')[0];
-  const known = new Set(step.filter((pool) => pool.hasNodesSinceMs <= sinceMs).map(objectOf));
-  return step.filter((pool) => pool.hasFit || !known.has(objectOf(pool)));
+  const poolObjectOf = ({ name }: Pool) => name.split('/')[0];
+  const withNodes = new Set(
+    step.filter((pool) => pool.hasNodesSinceMs <= sinceMs).map(poolObjectOf),
+  );
+  return step.filter((pool) => pool.hasFit || !withNodes.has(poolObjectOf(pool)));
 }
 
 export const fallbackMsOf = (step: readonly Pool[]): number =>

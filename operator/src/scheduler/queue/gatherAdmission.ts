@@ -32,6 +32,7 @@ export interface Admission {
   readonly charges?: readonly QuotaCharge[];
 }
 
+/** The question: would the API server admit the Pods of `tasks`? `demand` is one of these tasks. */
 export interface Asked {
   readonly demand: Demand;
   readonly tasks: readonly PendingTask[];
@@ -52,11 +53,16 @@ export async function gatherAdmission(
   // A guest's Pod already exists, so the ResourceQuotas already count it. The API server can
   // refuse only the patch that removes its gate.
   if (written.guest !== undefined) {
-    const failure = !demand.task.isExpected && (await refusalToAdmit(sources.kube, written));
-    return failure ? { limit: { pods: 0, failure } } : await ofExpected(sources, workload, tasks);
+    const failure = demand.task.isExpected
+      ? undefined
+      : await refusalToAdmit(sources.kube, written);
+    return failure
+      ? { limit: { pods: 0, failure } }
+      : await admissionOfExpected(sources, workload, tasks);
   }
   const answer = await dryRunPod(sources.kube, written);
-  // The dry run of a successor counts its old Pod too, so the ResourceQuotas are read instead.
+  // `demand.old` is the task that a successor replaces. A dry run counts that Pod too, so its
+  // `QuotaExceeded` proves nothing, and the ResourceQuotas are read instead.
   if (answer.kind === 'failed' && !(demand.old && answer.failure.reason === 'QuotaExceeded'))
     return { limit: { pods: 0, failure: answer.failure } };
   const promised = promisedToOthers(sources, workload);
@@ -70,8 +76,11 @@ export async function gatherAdmission(
   return { limit: { pods: room.pods, failure: noRoom(workload, room, what) }, charges };
 }
 
-/** A gang starts only if the ResourceQuotas have room for the members that do not exist yet. */
-async function ofExpected(
+/**
+ * A gang of guests starts only if the ResourceQuotas have room for its *expected* members, whose Pods
+ * its controller has yet to create.
+ */
+async function admissionOfExpected(
   sources: AdmissionSources,
   workload: Workload,
   tasks: readonly PendingTask[],
@@ -81,6 +90,7 @@ async function ofExpected(
   const counted = [...promisedToOthers(sources, workload)];
   const quotas = await quotasOf(sources, workload);
   const expected = podsToCome(sources, workload, instances);
+  // Equal members share one Pod object.
   for (const [pod, alike] of Map.groupBy(expected, (each) => each)) {
     const room = decideQuotaRoom(quotaCharges(quotas, pod, counted));
     counted.push(...alike);
@@ -118,8 +128,10 @@ const podsToCome = (sources: AdmissionSources, workload: Workload, instances: Se
 function promisedToOthers(sources: AdmissionSources, { key, object }: Workload): readonly Pod[] {
   const { workloads } = sources;
   const decided = sources.decided?.() ?? [];
-  const own = decided.findIndex(({ jobKey }) => jobKey === key);
-  const earlier = Map.groupBy(decided.slice(0, Math.max(own, 0)), ({ jobKey }) => jobKey);
+  // Of the plans that are being stored, only those that were decided before this workload's count.
+  const ownAt = decided.findIndex(({ jobKey }) => jobKey === key);
+  const decidedEarlier = ownAt === -1 ? [] : decided.slice(0, ownAt);
+  const earlier = Map.groupBy(decidedEarlier, ({ jobKey }) => jobKey);
   const planning = [...earlier.keys()].flatMap((other) => workloads.get(other) ?? []);
   const all = [...workloads.preempting(), ...workloads.accumulating(), ...planning];
   return [...new Map(all.map((other) => [other.key, other])).values()].flatMap((other) => {

@@ -11,7 +11,10 @@ import { kubeletAnswerOf } from '../../tasks/kubeletAnswer.ts';
 import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { revisionOf } from '../holds/storedReplacements.ts';
 
-/** A Pod that is never bound delays the next trial of an agent by this much. */
+/**
+ * After a pause of its devices, an agent gets one task *on trial*. The next task waits until the
+ * kubelet has accepted or rejected that one, but no longer than this.
+ */
 const MAX_TRIAL_MS = 5_000;
 
 /**

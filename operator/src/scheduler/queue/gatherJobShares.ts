@@ -57,24 +57,31 @@ export const liveTasksOf = ({ pods }: World, service: string): readonly TaskView
     (pod) => stayingTaskOf(pod) ?? [],
   );
 
-/** Reads the Pods, because the index of tasks is only as new as the last pass. */
+/**
+ * Returns how many more live or launching tasks the group's service needs before a further one is
+ * spare. That many of its waiting tasks are essential. Reads the Pods, because the index of tasks is
+ * only as new as the last pass.
+ */
 function countLacked(
   { world: { pods }, workloads }: WorkloadSources,
   group: TaskGroup,
   launching: ReadonlyMap<string, Launch>,
 ): number {
-  const [key, workload] = [serviceOf(group), workloads.get(group.jobKey)];
+  const key = serviceOf(group);
+  const workload = workloads.get(group.jobKey);
   if (key === undefined || workload === undefined) return 0;
   const terms = ownerTermsOf(workload);
-  const wantedBeside = (stake: Partial<Stake>): number =>
+  const wantedWith = (stake: Partial<Stake>): number =>
     Math.max(...quorumsOfWaiting(group, key, { ...stake, terms }).map((quorum) => quorum.wanted));
-  let wanted = wantedBeside({});
+  let wanted = wantedWith({});
   const live = new Set<string>();
   for (const pod of pods.byIndex(group.service ? 'guestOwner' : 'jobUid', key)) {
     const task = stayingTaskOf(pod);
     if (task === undefined) continue;
-    if (live.size === 0) wanted = wantedBeside(stakeOf(task, terms));
-    if (live.add(pod.metadata.name).size >= wanted) return 0;
+    // A running Pod may show requirements of the service that the waiting group does not.
+    if (live.size === 0) wanted = wantedWith(stakeOf(task, terms));
+    live.add(pod.metadata.name);
+    if (live.size >= wanted) return 0;
   }
   for (const { task } of launching.values())
     if (serviceOf(task.group) === key) live.add(task.podName);

@@ -1,3 +1,9 @@
+/**
+ * Builds keys that are equal for interchangeable waiting tasks, so that one search can answer for
+ * them all. Example: 5,000 AdhocJobs from one template differ only in name and age. They get one key,
+ * and form one *backlog*, of which the scheduler examines only the first few.
+ */
+
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { memoize } from '../../../../common/model/memo.ts';
@@ -19,7 +25,10 @@ import type { UserUse } from './userUse.ts';
 export const isAvoided = (group: TaskGroup, cluster: CachedCluster): boolean =>
   cluster.hasPodThatAvoids() && cluster.countPods(avoiding(groupPlacement(group))).size > 0;
 
-/** The part of the shape that the group alone determines. */
+/**
+ * Describes a group without the identity of its job. `needs` has all but the labels. `countsPods` is
+ * true if a placement rule of the group counts other Pods.
+ */
 export const needsOf = memoize(
   ({ jobKey, jobUid: _uid, controller: _controller, ...rest }: TaskGroup) => {
     const { spread = [], podAffinity = [], podAntiAffinity = [] } = rest.placement ?? {};
@@ -55,10 +64,11 @@ export function gatherBacklogKey(
   const { needs, countsPods } = needsOf(group);
   if (countsPods || demands.some((other) => other.task.group !== group)) return undefined;
   if (isAvoided(group, new CachedCluster(sources.world, () => []))) return undefined;
-  // The run time decides whether a task may use accumulated room.
   const nowMs = sources.clock.nowMs();
-  const user = users.accountsOf(group)?.[1];
-  return `${goneByMs(sources.workloads.get(group.jobKey), nowMs) - nowMs} ${user} ${traits} ${needs}`;
+  const [, user] = users.accountsOf(group) ?? [];
+  // The run time decides whether a task may use room that is being accumulated for a large task.
+  const maxRunMs = goneByMs(sources.workloads.get(group.jobKey), nowMs) - nowMs;
+  return `${maxRunMs} ${user} ${traits} ${needs}`;
 }
 
 /** True if tasks, records or usage history affect the workload's turn or its agents. */

@@ -34,16 +34,16 @@ interface Launch {
 const MAX_IN_FLIGHT = 500;
 /** The scheduler tries all tasks again when only this many launches are still in flight. */
 const RESUME_AT = MAX_IN_FLIGHT / 2;
-/** It waits no longer for that, because the launches of one namespace may be slow. */
+/** The longest wait for `RESUME_AT`, because the launches of one namespace may be slow. */
 export const MAX_WAIT_MS = 2_000;
 
 const MAX_NAMESPACES = 1_000;
 const REFUSAL_TTL_MS = 10 * 60_000;
 
 /** The launches in flight of one namespace. */
-interface Backlog {
+interface NamespaceLaunches {
   count: number;
-  /** When the first of them began, or a launch last succeeded. */
+  /** When the first of these launches began, or one last succeeded. */
   progressMs: number;
 }
 
@@ -51,7 +51,7 @@ interface Backlog {
  * Tracks the launches in flight. A launch is *in flight* from the moment its task is placed
  * until its Pod is in the cache or the launch has failed.
  *
- * A namespace is *stalled* if it has all the creations that it may have, and none has succeeded for
+ * A namespace is *stalled* if it has `CONCURRENT_CREATIONS` launches, and none has succeeded for
  * `MAX_WAIT_MS`, as when its admission webhook hangs. Its launches then hold up no other namespace.
  * Healthy namespaces share one limit, because a limit for each would override the order of turns.
  */
@@ -60,7 +60,7 @@ export class Launches {
   readonly #inFlight = new Map<string, Launch>();
   /** The launches in flight, by `taskKey`. */
   readonly inFlight: ReadonlyMap<string, Launch> = this.#inFlight;
-  readonly #backlogs = new Map<string, Backlog>();
+  readonly #byNamespace = new Map<string, NamespaceLaunches>();
   /** The namespaces in which the API server has refused a Pod because it sets `nodeName`. */
   readonly #refusingNodeNames: ExpiringCache<true>;
   /** The group of the task that reached `MAX_IN_FLIGHT`. It is unset again at `RESUME_AT`. */
@@ -75,24 +75,30 @@ export class Launches {
   /** The number of further launches that may begin now. */
   get capacity(): number {
     let free = MAX_IN_FLIGHT;
-    for (const backlog of this.#backlogs.values())
-      if (!this.#isStalled(backlog)) free -= backlog.count;
+    for (const launches of this.#byNamespace.values())
+      if (!this.#isStalled(launches)) free -= launches.count;
     return Math.max(0, free);
   }
 
-  /** Returns the lines whose tasks may be launched now. */
+  /** Returns those of the `lines`, each the pending tasks of one group, that may launch a task now. */
   admit<Line extends { readonly group: TaskGroup }>(lines: readonly Line[]): readonly Line[] {
     const { capacity } = this;
     if (capacity === 0) return [];
     if (MAX_IN_FLIGHT - capacity <= RESUME_AT) this.#cutOff = undefined;
     const isOverdue = this.#options.clock.monotonicMs() - this.#fullAtMs >= MAX_WAIT_MS;
-    return lines.filter(({ group }) => !(isOverdue ? this.#isBarred(group) : this.isCutOff(group)));
+    if (isOverdue) return lines.filter(({ group }) => !this.#waitsForStalled(group));
+    return lines.filter(({ group }) => !this.isCutOff(group));
   }
 
-  /** True if the group's tasks must wait for launches to end. A higher rank need not wait long. */
+  /**
+   * True if the group's tasks must wait for launches to end. A group with a higher rank than
+   * `#cutOff` does not wait for `RESUME_AT`, so it gets the first launch that is free.
+   */
   isCutOff(group: TaskGroup): boolean {
     const last = this.#cutOff;
-    return this.#isBarred(group) || (last !== undefined && byTierAndPriority(group, last) >= 0);
+    return (
+      this.#waitsForStalled(group) || (last !== undefined && byTierAndPriority(group, last) >= 0)
+    );
   }
 
   /** Begins the launch of a placed task, and returns the request for it. */
@@ -100,8 +106,8 @@ export class Launches {
     this.#inFlight.set(taskKey(task), { task, agent, sinceMs: this.#options.starts.sinceOf(task) });
     const namespace = namespaceOf(task.group.jobKey);
     const { count = 0, progressMs = this.#options.clock.monotonicMs() } =
-      this.#backlogs.get(namespace) ?? {};
-    this.#backlogs.set(namespace, { count: count + 1, progressMs });
+      this.#byNamespace.get(namespace) ?? {};
+    this.#byNamespace.set(namespace, { count: count + 1, progressMs });
     if (this.capacity === 0) {
       this.#cutOff ??= task.group;
       this.#fullAtMs = this.#options.clock.monotonicMs();
@@ -122,9 +128,10 @@ export class Launches {
     if (launch === undefined) return;
     this.#inFlight.delete(key);
     const namespace = namespaceOf(launch.task.group.jobKey);
-    const backlog = this.#backlogs.get(namespace) as Backlog;
-    backlog.progressMs = succeededMs ?? backlog.progressMs;
-    if (--backlog.count === 0) this.#backlogs.delete(namespace);
+    const launches = this.#byNamespace.get(namespace) as NamespaceLaunches;
+    launches.progressMs = succeededMs ?? launches.progressMs;
+    launches.count -= 1;
+    if (launches.count === 0) this.#byNamespace.delete(namespace);
   }
 
   /** Lets kube-scheduler bind the next Pods of the namespace. */
@@ -137,29 +144,30 @@ export class Launches {
    * without `nodeName`, and kube-scheduler binds it later.
    */
   #maybeGate(pod: Pod): Pod {
-    const isFree = this.#refusingNodeNames.get(pod.metadata.namespace ?? '') === undefined;
-    if (isFree || isGated(pod) || pod.guest !== undefined) return pod;
+    const allowsNodeName = this.#refusingNodeNames.get(pod.metadata.namespace ?? '') === undefined;
+    if (allowsNodeName || isGated(pod) || pod.guest !== undefined) return pod;
     return { ...pod, spec: { ...pod.spec, schedulingGates: [{ name: AGENT_GATE }] } };
   }
 
-  #isStalled({ count, progressMs }: Backlog): boolean {
+  #isStalled({ count, progressMs }: NamespaceLaunches): boolean {
     return (
       count >= CONCURRENT_CREATIONS && this.#options.clock.monotonicMs() - progressMs >= MAX_WAIT_MS
     );
   }
 
   /** A stalled namespace gets further launches only while few are in flight. */
-  #isBarred({ jobKey }: TaskGroup): boolean {
+  #waitsForStalled({ jobKey }: TaskGroup): boolean {
     if (this.#inFlight.size <= RESUME_AT) return false;
-    const backlog = this.#backlogs.get(namespaceOf(jobKey));
-    return backlog !== undefined && this.#isStalled(backlog);
+    const launches = this.#byNamespace.get(namespaceOf(jobKey));
+    return launches !== undefined && this.#isStalled(launches);
   }
 
   #requestFor(task: PendingTask, built: Pod): LaunchRequest {
     const { resources, revocable, constraints } = task.group;
     const pod = this.#maybeGate(built);
     const written = taskViewOf(pod);
-    // A sidecar that a webhook adds to a borrower borrows too.
+    // The task's size includes what admission will add to the Pod, such as a sidecar. For a revocable
+    // task, that addition is revocable too.
     const added = joinRevocable(
       subtract(resources, written.resources),
       subtract(revocable, written.revocable),

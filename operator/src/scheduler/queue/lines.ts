@@ -18,56 +18,69 @@ import type { World } from '../../runtime/world.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import type { Demand } from '../workload.ts';
 
-/** A line searches all agents this often, in case no event has announced the end of its obstacle. */
+/** A sleeping line searches all agents this often, in case no event has announced that it can start. */
 const SAFETY_MS = 60_000;
-/** After so many changes a line searches all agents, because only such searches let a round end. */
+/**
+ * If more than this many agents have changed, a line searches all agents instead of the changed ones.
+ * Only a search of all agents counts towards the limit at which a round ends.
+ */
 const MASS_CHANGE = { minAgents: 100, ofAll: 0.1 } as const;
 
-/** The pending tasks of one task group. */
+/** A *line* is the pending tasks of one task group. They are equal, so they sleep and wake together. */
 export interface Line {
   group: TaskGroup;
   /** The tasks, most urgent first. */
   demands: readonly Demand[];
-  readonly peers: Peers;
-  /** True if a task found no place. False if the line was not tried yet, or has no ready task. */
+  readonly needClass: NeedClass;
+  /**
+   * True after a *miss*: a task found no place. False if the line was not tried yet, or has no ready
+   * task.
+   */
   hasMissed?: boolean;
   /** The agents that have changed since the miss, and had room. If unset, any agent may take a task. */
-  among?: Set<AgentId> | undefined;
+  agentsToTry?: Set<AgentId> | undefined;
   /** The cycle in which the line last searched all agents in vain. */
-  searchedIn?: number | undefined;
+  searchedInCycle?: number | undefined;
   /** True if an event has asked for a search of all agents since the line was last tried. */
   isWoken?: boolean;
-  /** The pool in which the line has found or expects room, and waits for its turn. Default: its first. */
+  /** The pool in which the line waits for its turn, because it has found or expects room there. */
   pool?: string | undefined;
 }
 
-/** The lines that have one `Need`. The ledger is asked once for all of them. */
-interface Peers {
+/** The lines with equal role, size and rules for agents. The ledger is asked once for all of them. */
+interface NeedClass {
   readonly key: string;
   readonly need: Need;
   /** Equal for the needs of one size. */
   readonly size: string;
   readonly lines: Set<Line>;
-  /** Set while a quota is an obstacle. It is the lowest allowance that the lines have met. */
+  /**
+   * Set while a quota blocks the lines: the least that quotas allowed at a miss. More than that wakes
+   * them.
+   */
   allowance?: Miss['allowance'];
   /** When the lines are woken without an event. */
   wakeAtMs?: number;
 }
 
 /**
- * Knows which pending tasks are worth trying. A line that found no place sleeps until one of its
- * obstacles changes. `obstacles/obstacleTable.ts` lists the events.
+ * Knows which pending tasks are worth trying, so that a cycle need not try them all. A line that
+ * found no place sleeps until one of its obstacles may have ended. `obstacles/obstacleTable.ts` lists
+ * the events.
+ *
+ * Example: a line of 4-CPU tasks finds no room, and sleeps. A Pod ends on agent A, which then has 6
+ * CPUs free. `wakeOn` wakes the line, and the next round tries it on A only.
  */
 export class Lines {
   readonly awake = new Set<Line>();
-  /** The lines that a rule about other Pods keeps waiting. */
-  readonly ruled = new Set<Line>();
-  /** The pools that the unfinished sweep has visited; see `PoolQueues`. */
-  readonly visited = new Set<string>();
+  /** The lines that a rule about other Pods keeps waiting, such as anti-affinity. */
+  readonly blockedByPods = new Set<Line>();
+  /** The pools that have had their turns since `placeTasks` last began to go through all pools. */
+  readonly visitedPools = new Set<string>();
   readonly #byWorkload = new Map<string, readonly Line[]>();
   /** The lines of each workload, by its key. */
   readonly byWorkload: ReadonlyMap<string, readonly Line[]> = this.#byWorkload;
-  readonly #byNeed = new Map<string, Peers>();
+  readonly #byNeed = new Map<string, NeedClass>();
   #roles: ReadonlySet<RolePath> | undefined;
   #holds: LedgerNews['holds'] = new Map();
   /** The workloads with a hold. Their waiting tasks count for the rules of others on its agent. */
@@ -76,28 +89,30 @@ export class Lines {
   /** Replaces the tasks of a workload. A line sleeps on if its group is equal and it has no new task. */
   set(key: string, pending: readonly Demand[]): void {
     const former = new Set(this.of(key));
-    const textOf = ({ task, notBeforeMs, templateHash }: Demand): string =>
+    const identityOf = ({ task, notBeforeMs, templateHash }: Demand): string =>
       `${task.podName} ${task.gatedUid} ${notBeforeMs} ${templateHash}`;
-    const lineOf = new Map(
+    const missedLineOf = new Map(
       [...former].flatMap((line) =>
-        (line.hasMissed ? line.demands : []).map((demand) => [textOf(demand), line] as const),
+        (line.hasMissed ? line.demands : []).map((demand) => [identityOf(demand), line] as const),
       ),
     );
     const lines = Array.from(
       Map.groupBy(pending, ({ task }) => task.group),
       ([group, demands]): Line => {
         demands.sort((left, right) => byUrgency(left.task, right.task));
-        const old = lineOf.get(textOf(demands[0] as Demand));
+        const old = missedLineOf.get(identityOf(demands[0] as Demand));
         const isSame =
           old &&
           equalJson(old.group, group) &&
-          demands.every((each) => lineOf.get(textOf(each)) === old);
-        return isSame && former.delete(old)
-          ? Object.assign(old, { group, demands })
-          : this.#add(group, demands);
+          demands.every((each) => missedLineOf.get(identityOf(each)) === old);
+        if (!isSame || !former.has(old)) return this.#add(group, demands);
+        former.delete(old);
+        return Object.assign(old, { group, demands });
       },
     );
-    if ([...former].some((line) => line.hasMissed) && this.#holders.has(key)) this.wake(this.ruled);
+    // `former` now has only the lines that go away.
+    if ([...former].some((line) => line.hasMissed) && this.#holders.has(key))
+      this.wake(this.blockedByPods);
     for (const line of former) this.#remove(line);
     if (lines.length === 0) this.#byWorkload.delete(key);
     else this.#byWorkload.set(key, lines);
@@ -116,130 +131,153 @@ export class Lines {
     return this.#roles;
   }
 
-  /** Returns the awake lines with a ready task. Only an event repeats a vain search in a cycle. */
+  /**
+   * Returns the awake lines with a ready task. Leaves out a line that has searched all agents in vain
+   * in this cycle, unless an event has woken it since.
+   */
   toTry(cycle: number, isReady: (demand: Demand) => boolean): readonly Line[] {
-    for (const line of this.awake) if (!line.demands.some(isReady)) this.#rest(line);
+    for (const line of this.awake) if (!line.demands.some(isReady)) this.#reset(line);
     return [...this.awake].filter(
-      ({ among, isWoken, searchedIn }) => among || isWoken || searchedIn !== cycle,
+      ({ agentsToTry, isWoken, searchedInCycle }) =>
+        agentsToTry || isWoken || searchedInCycle !== cycle,
     );
   }
 
-  /** Records that all ready tasks of the line were tried, and that these ones found no place. */
+  /** Records that all ready tasks of the line were tried. `misses` says why some of them found no place. */
   sleep(line: Line, misses: readonly Miss[], cycle: number): void {
     // A search among a few agents says nothing about the obstacles on the others.
-    const staysRuled = line.among !== undefined && this.ruled.has(line);
-    if (misses.length > 0 && line.among === undefined) line.searchedIn = cycle;
-    this.#rest(line);
+    const staysBlockedByPods = line.agentsToTry !== undefined && this.blockedByPods.has(line);
+    if (misses.length > 0 && line.agentsToTry === undefined) line.searchedInCycle = cycle;
+    this.#reset(line);
     if (misses.length === 0) return;
     line.hasMissed = true;
-    line.among = new Set();
+    line.agentsToTry = new Set();
     for (const { allowance, isRuled, recheck = [] } of misses) {
-      if (allowance) noteAllowance(line.peers, allowance);
-      if (isRuled || staysRuled) this.ruled.add(line);
-      if (recheck === 'all') line.among = undefined;
-      else for (const id of recheck) line.among?.add(id);
+      if (allowance) noteAllowance(line.needClass, allowance);
+      if (isRuled || staysBlockedByPods) this.blockedByPods.add(line);
+      if (recheck === 'all') line.agentsToTry = undefined;
+      else for (const id of recheck) line.agentsToTry?.add(id);
     }
-    if (line.among?.size !== 0) this.awake.add(line);
+    // The line stays awake if a miss has asked to recheck some or all agents.
+    if (line.agentsToTry?.size !== 0) this.awake.add(line);
   }
 
   /** Lets the lines search all agents again. */
   wake(lines: Iterable<Line>): void {
     for (const line of lines) {
-      line.among = undefined;
+      line.agentsToTry = undefined;
       line.isWoken = true;
       this.awake.add(line);
     }
   }
 
+  /**
+   * Wakes the lines whose holds have changed, whose quota has grown, or that may fit on a `changed`
+   * agent.
+   */
   wakeOn({ rooms, changed, holds }: LedgerNews, nowMs: number): void {
     this.#wakeHolders(holds);
     const largest = lazy(() => rooms.largestOn(changed));
-    const bySize = new Map<string, readonly AgentId[]>();
-    const isMass =
+    const largeEnoughBySize = new Map<string, readonly AgentId[]>();
+    const isMassChange =
       changed.size > Math.max(MASS_CHANGE.minAgents, rooms.agentCount * MASS_CHANGE.ofAll);
-    for (const peers of this.#byNeed.values()) {
-      const { need, lines, allowance } = peers;
+    for (const needClass of this.#byNeed.values()) {
+      const { need, lines, allowance } = needClass;
       const search = lazy(() => rooms.search(need));
       const mayFit =
         changed.size > 0 &&
         fits(need.resources, largest().resources) &&
         fits(need.revocable, largest().revocable);
       const hasMoreQuota = allowance && search().allowsMoreThan(allowance);
-      peers.wakeAtMs ??= nowMs + SAFETY_MS;
-      // Otherwise a less urgent line would take the quota in this cycle.
-      if (hasMoreQuota) for (const line of lines) line.searchedIn = undefined;
-      if (hasMoreQuota || nowMs >= peers.wakeAtMs) {
-        [peers.allowance, peers.wakeAtMs] = [undefined, nowMs + SAFETY_MS];
+      needClass.wakeAtMs ??= nowMs + SAFETY_MS;
+      // Let the lines search again in this cycle, or a less urgent line would take the quota.
+      if (hasMoreQuota) for (const line of lines) line.searchedInCycle = undefined;
+      if (hasMoreQuota || nowMs >= needClass.wakeAtMs) {
+        needClass.allowance = undefined;
+        needClass.wakeAtMs = nowMs + SAFETY_MS;
         this.wake(lines);
-      } else if (mayFit && isMass) this.wake([...lines].filter(({ among }) => among));
+      } else if (mayFit && isMassChange)
+        this.wake([...lines].filter(({ agentsToTry }) => agentsToTry));
       else if (mayFit) {
-        const agents = entryOf(bySize, peers.size, () => search().largeEnough(changed));
-        this.#wakeOnRoom(peers, search(), agents);
+        const agents = entryOf(largeEnoughBySize, needClass.size, () =>
+          search().largeEnough(changed),
+        );
+        this.#wakeOnRoom(needClass, search(), agents);
       }
     }
   }
 
-  #wakeOnRoom(peers: Peers, search: RoomSearch, changed: readonly AgentId[]): void {
+  #wakeOnRoom(needClass: NeedClass, search: RoomSearch, changed: readonly AgentId[]): void {
     const hasRoom = search.rooms(changed).next().done !== true;
-    // The quota may come later, when the agent does not change again.
-    if (search.isOverQuota) noteAllowance(peers, search.allowance);
-    for (const line of hasRoom ? peers.lines : []) {
-      if (line.among === undefined) continue;
-      for (const agent of changed) line.among.add(agent);
+    // A quota forbids the room. Remember that, because the agent may not change again when the quota
+    // grows.
+    if (search.isOverQuota) noteAllowance(needClass, search.allowance);
+    if (!hasRoom) return;
+    for (const line of needClass.lines) {
+      if (line.agentsToTry === undefined) continue;
+      for (const agent of changed) line.agentsToTry.add(agent);
       this.awake.add(line);
     }
   }
 
+  /**
+   * Wakes the workloads whose holds have changed. The end of a hold may also satisfy a rule about
+   * other Pods.
+   */
   #wakeHolders(now: LedgerNews['holds']): void {
     this.#holders.clear();
     for (const agent of new Set([...this.#holds.keys(), ...now.keys()])) {
-      const [before = [], holds = []] = [this.#holds.get(agent), now.get(agent)];
+      const before = this.#holds.get(agent) ?? [];
+      const holds = now.get(agent) ?? [];
       for (const { jobKey } of holds) this.#holders.add(jobKey);
       if (equalJson(before, holds)) continue;
       const holders = [...before, ...holds].flatMap(({ jobKey }) => this.of(jobKey));
       this.wake(holders);
       const kept = new Set(holds.map(holdKey));
       const hasEnded = before.some((hold) => !kept.has(holdKey(hold)));
-      if (hasEnded && holders.some((line) => line.hasMissed)) this.wake(this.ruled);
+      if (hasEnded && holders.some((line) => line.hasMissed)) this.wake(this.blockedByPods);
     }
     this.#holds = now;
   }
 
   #add(group: TaskGroup, demands: readonly Demand[]): Line {
     const need = needOf(group);
-    // The constraints stand for the function `Need.maySuit`.
+    // `Need.maySuit` is a function, so the key has the constraints that it tests.
     const key = JSON.stringify([need, group.constraints]);
-    const peers = entryOf(this.#byNeed, key, () => ({
+    const needClass = entryOf(this.#byNeed, key, () => ({
       key,
       need,
       size: JSON.stringify([need.resources, need.revocable]),
       lines: new Set<Line>(),
     }));
-    const line = { group, demands, peers };
-    if (peers.lines.add(line).size === 1) this.#roles = undefined;
+    const line = { group, demands, needClass };
+    needClass.lines.add(line);
+    if (needClass.lines.size === 1) this.#roles = undefined;
     this.awake.add(line);
     return line;
   }
 
   #remove(line: Line): void {
-    const { key, lines } = line.peers;
-    this.#rest(line);
+    const { key, lines } = line.needClass;
+    this.#reset(line);
     lines.delete(line);
     if (lines.size === 0 && this.#byNeed.delete(key)) this.#roles = undefined;
   }
 
-  #rest(line: Line): void {
+  #reset(line: Line): void {
     line.hasMissed = false;
     line.isWoken = false;
     line.pool = undefined;
-    line.among = undefined;
+    line.agentsToTry = undefined;
     this.awake.delete(line);
-    this.ruled.delete(line);
+    this.blockedByPods.delete(line);
   }
 }
 
-function noteAllowance(peers: Peers, met: readonly number[]): void {
-  peers.allowance = met.map((amount, at) => Math.min(amount, peers.allowance?.[at] ?? amount));
+function noteAllowance(needClass: NeedClass, met: readonly number[]): void {
+  needClass.allowance = met.map((amount, at) =>
+    Math.min(amount, needClass.allowance?.[at] ?? amount),
+  );
 }
 
 /**
@@ -248,18 +286,24 @@ function noteAllowance(peers: Peers, met: readonly number[]): void {
  */
 export function wakeOnRuleChanges({ pods, nodes, namespaces }: World, lines: Lines): void {
   nodes.subscribe(
-    (event) => lines.ruled.size > 0 && isNodeChange(event) && lines.wake(lines.ruled),
+    (event) =>
+      lines.blockedByPods.size > 0 && isNodeChange(event) && lines.wake(lines.blockedByPods),
   );
-  namespaces.subscribe(() => lines.wake(lines.ruled));
+  namespaces.subscribe(() => lines.wake(lines.blockedByPods));
   pods.subscribe((event) => {
     const versions = event.kind === 'modified' ? [event.previous, event.object] : [event.object];
-    for (const line of lines.ruled)
-      if (versions.some((pod) => mayCount(line.group, pod))) lines.wake([line]);
+    for (const line of lines.blockedByPods)
+      if (versions.some((pod) => mayCountPod(line.group, pod))) lines.wake([line]);
   });
 }
 
-function mayCount(group: TaskGroup, pod: Pod): boolean {
-  const [own, other] = [groupPlacement(group), seenPodOf(pod).placement];
+/**
+ * Whether a placement rule of the group may count the Pod, or the Pod's anti-affinity may count the
+ * group.
+ */
+function mayCountPod(group: TaskGroup, pod: Pod): boolean {
+  const own = groupPlacement(group);
+  const other = seenPodOf(pod).placement;
   return (
     taskViewOf(pod).jobUid === group.jobUid ||
     other.podAntiAffinity.some(({ selector }) => selects(selector, own.labels)) ||

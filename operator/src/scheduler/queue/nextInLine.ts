@@ -1,3 +1,17 @@
+/**
+ * Keeps younger jobs from overtaking the large job that is next in line.
+ *
+ * A large job that small ones overtake *accumulates* room: Mezzo holds room for it as that comes
+ * free. The next large job can do so only in a pass after the first one has started, and all free
+ * room would be gone by then. So younger jobs wait during the *changeover*: from when the first job
+ * has its room until that pass.
+ *
+ * Example: gangs A and B wait, in this order. A running gang ends, and frees enough for A and half of
+ * B. A starts, and small jobs wait until a pass has held the rest for B.
+ *
+ * Source: EASY backfilling, which reserves room for the new head of the queue before it backfills.
+ */
+
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
@@ -19,7 +33,7 @@ export interface Lineup {
   readonly waiting: readonly PendingTask[];
   /** The uids of the gangs that run on the accumulating workload's agents. */
   readonly gangs: ReadonlySet<string | undefined>;
-  /** The result of `UserShares.compare`, which goes before the age of two jobs. */
+  /** Compares the users of two groups in a fair role. The ages of the jobs decide only if it returns 0. */
   readonly byUser: (left: TaskGroup, right: TaskGroup) => number;
   readonly mayUsePool: (group: TaskGroup) => boolean;
 }
@@ -40,14 +54,6 @@ interface Options extends Pick<SchedulerTools, 'world' | 'clock' | 'workloads'> 
   readonly onChangeoverEnd: () => void;
 }
 
-/**
- * Keeps younger jobs from overtaking the next in line. That workload can accumulate room only in a
- * pass after the accumulating workload ahead of it has started, and free room would be gone by
- * then. So younger jobs wait during the *changeover*: from when the accumulating workload has its
- * room until that pass.
- *
- * Source: EASY backfilling, which reserves room for the new head of the queue before it backfills.
- */
 export class NextInLine {
   readonly #options: Options;
   readonly #entries = new Map<string, Entry>();
@@ -65,7 +71,7 @@ export class NextInLine {
   set(lineups: readonly Lineup[]): void {
     for (const [key, entry] of this.#entries) {
       const isListed = lineups.some(({ accumulating }) => accumulating === key);
-      if (!isListed && !this.#isChanging(entry)) this.end(key);
+      if (!isListed && !this.#isInChangeover(entry)) this.end(key);
     }
     for (const lineup of lineups)
       this.#entries.set(lineup.accumulating, {
@@ -81,7 +87,7 @@ export class NextInLine {
     this.#holds = Map.groupBy(read(), ({ jobKey }) => jobKey);
     // A growing hold takes its Pod slot once it covers the whole instance.
     for (const [key, entry] of this.#entries)
-      if (this.#holds.get(key)?.every(({ podSlots }) => podSlots > 0)) this.#begin(entry);
+      if (this.#holds.get(key)?.every(({ podSlots }) => podSlots > 0)) this.#beginChangeover(entry);
   }
 
   notePlaced({ jobKey }: TaskGroup): void {
@@ -89,13 +95,13 @@ export class NextInLine {
       entry.waiting = entry.waiting.filter(({ group }) => group.jobKey !== jobKey);
       if (entry.accumulating !== jobKey) continue;
       entry.hasStarted = true;
-      this.#begin(entry);
+      this.#beginChangeover(entry);
     }
   }
 
   /** True if the group must wait for the end of a changeover. */
   delays(group: TaskGroup): boolean {
-    const changing = this.#entries.values().filter((entry) => this.#isChanging(entry));
+    const changing = this.#entries.values().filter((entry) => this.#isInChangeover(entry));
     return changing.some((entry) => this.#isBehindNext(group, entry));
   }
 
@@ -114,7 +120,8 @@ export class NextInLine {
   }
 
   /**
-   * A gang may free other agents a moment before it frees the agents of the accumulating workload.
+   * Notes that a task has ended. A gang may free other agents a moment before it frees the agents of
+   * the accumulating workload, so its first end counts as a changeover for `GANG_END_MS`.
    */
   #noteEnd(jobUid: string | undefined): void {
     for (const { gangs, gangEndsMs } of this.#entries.values())
@@ -122,11 +129,11 @@ export class NextInLine {
         gangEndsMs.set(jobUid, this.#options.clock.monotonicMs() + GANG_END_MS);
   }
 
-  #begin(entry: Entry): void {
+  #beginChangeover(entry: Entry): void {
     entry.untilMs ??= this.#options.clock.monotonicMs() + MAX_CHANGEOVER_MS;
   }
 
-  #isChanging({ untilMs = 0, gangEndsMs }: Entry): boolean {
+  #isInChangeover({ untilMs = 0, gangEndsMs }: Entry): boolean {
     return this.#options.clock.monotonicMs() < Math.max(untilMs, ...gangEndsMs.values());
   }
 
@@ -145,15 +152,14 @@ export class NextInLine {
     if ([accumulating, nextKey].includes(own.key) || this.#holds.has(own.key)) return false;
     const youngerByMs =
       (own.createdAtMs ?? 0) - (workloads.get(nextKey)?.createdAtMs ?? next.sinceMs);
+    // A running service or gang must be able to replace its tasks.
     const mustStayUp = own.deadlineMs === undefined || own.gang !== undefined;
     const rankOf = (each: TaskGroup) => rankOfWaiting(each, lackedBy(each));
-    return (
-      clock.nowMs() - next.sinceMs >= ACCUMULATE_AFTER_MS &&
-      this.#phaseOf(nextKey) !== 'Gathering' &&
-      (byUser(group, next.group) || youngerByMs) >= 0 &&
-      !(mustStayUp && isRunning(own.uid)) &&
-      compareRanks(rankOf(group), rankOf(next.group)) <= 0 &&
-      mayUsePool(group)
-    );
+    const isNextOverdue = clock.nowMs() - next.sinceMs >= ACCUMULATE_AFTER_MS;
+    // In the phase `Gathering`, holds already protect the room of the next workload.
+    if (!isNextOverdue || this.#phaseOf(nextKey) === 'Gathering') return false;
+    const comesLater = (byUser(group, next.group) || youngerByMs) >= 0;
+    if (!comesLater || (mustStayUp && isRunning(own.uid))) return false;
+    return compareRanks(rankOf(group), rankOf(next.group)) <= 0 && mayUsePool(group);
   }
 }

@@ -28,8 +28,9 @@ interface Options {
  * sets `Demand.notBeforeMs`, or the API server has refused the task's Pod.
  */
 export class PendingQueue {
-  /** A workload has no line while it waits behind the front of a backlog. */
+  /** A *line* is the pending tasks of one task group. Only the tasks in lines are tried. */
   readonly lines = new Lines();
+  /** A *backlog* is a list of equal workloads. Those behind its first few, the *front*, have no line. */
   readonly backlogs = new Backlogs({
     keyOf: (demands) => {
       const key = this.#options.backlogKeyOf(demands);
@@ -81,7 +82,7 @@ export class PendingQueue {
     return true;
   }
 
-  /** Finds the lines and the backlog of a workload again. */
+  /** Queues the workload's tasks again, because their waits or their user may have changed. */
   requeue(key: string): void {
     const workload = this.get(key);
     this.#enqueue(key, workload?.pending ?? []);

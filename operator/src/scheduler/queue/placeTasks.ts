@@ -1,3 +1,18 @@
+/**
+ * Chooses which pending tasks start on which agents, in one *round*: a part of an allocation cycle
+ * that runs without a pause. `WorkloadScheduler` calls it, and launches the placed tasks.
+ *
+ * 1. Tasks whose held room is ready start first. They need no turn, because their role already pays
+ *    for it.
+ * 2. The allocator then gives turns in each pool of nodes to *clients*: to a role of this scheduler,
+ *    or to a framework in a role. In a role's turn, its first task that finds a place gets it.
+ * 3. Two kinds of task go before the order of shares (`#defers`, `#clientsBefore`): a task that could
+ *    evict the task whose turn it is, and a service's task that is *served first* (`ServedFirst`).
+ *
+ * A *line* is the pending tasks of one task group, and a *cursor* points at its next task. A line
+ * whose best place is in another pool moves there. A line sleeps when all its tasks were tried.
+ */
+
 import { isEssential } from '../../../../common/model/grade.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
@@ -47,39 +62,36 @@ interface Placed {
   readonly isComplete: boolean;
 }
 
-/**
- * Answers the turns of one round. Tasks whose held room is ready need no turn, because their role
- * already pays for it. In each turn, the role's first task that finds a place gets it. Each pool has
- * its own turns, and a line whose best place is in another pool moves there. A line goes to sleep
- * when all its tasks were tried.
- */
 export const placeTasks = (input: PlaceInput): Placed => new Placing(input).run();
 
 class Placing {
   readonly #input: PlaceInput;
-  readonly #holders = new Map<PendingTask, Hold>();
-  /** The gang members that may start. */
-  readonly #members: ReadonlySet<PendingTask>;
+  readonly #holdByTask = new Map<PendingTask, Hold>();
+  /** The members of the gangs that may start. */
+  readonly #startableMembers: ReadonlySet<PendingTask>;
   readonly #matcher: Matcher;
   readonly #placed = new Map<Demand, Placement>();
   readonly #misses = new Map<Line, Miss[]>();
   /** The last task of each line that has no hold and found no place. Its equals need not be tried. */
-  readonly #blocked = new Map<Line, PendingTask>();
+  readonly #lastMissed = new Map<Line, PendingTask>();
   /** The resources of the placed tasks, by the uid of their job. */
-  readonly #added = new Map<string, Resources>();
+  readonly #placedByJob = new Map<string, Resources>();
   /** The number of placed tasks, by their service. */
-  readonly #replicas = new Map<string | undefined, number>();
+  readonly #placedByService = new Map<string | undefined, number>();
   /** The queued lines whose next task could preempt the lower tiers. */
-  readonly #preempting = new Set<Line>();
+  readonly #preemptingLines = new Set<Line>();
   /** The queued lines that were served first when they were queued. */
-  readonly #first = new Set<Line>();
+  readonly #servedFirstLines = new Set<Line>();
   readonly #queues: PoolQueues;
   /** True once the round has done something that the next round need not repeat. */
   #hasProgress = false;
-  /** The agents that repeated searches read in vain. They count apart, so that they starve no line. */
+  /**
+   * How many agents the repeated searches have read in vain. They have their own limit, so they
+   * starve no line.
+   */
   #rescanned = 0;
-  /** The role whose next task could last reclaim that of another. It is asked first. */
-  #reclaiming: RolePath | undefined;
+  /** The last result of `#reclaimerOf`, which tries this role first the next time. */
+  #lastReclaimer: RolePath | undefined;
 
   constructor(input: PlaceInput) {
     const { lines, toTry, holds, isReady } = input;
@@ -91,7 +103,7 @@ class Placing {
       for (const demand of demandsOf(key)) {
         const hold = byInstance.get(demand.task.instance);
         if (hold === undefined || !isReady(demand)) continue;
-        this.#holders.set(demand.task, hold);
+        this.#holdByTask.set(demand.task, hold);
         if (isWhole(hold)) input.precedence?.noteStart(demand.task.group, hold.agent);
       }
     }
@@ -100,24 +112,27 @@ class Placing {
       .flatMap(demandsOf)
       .filter(isReady)
       .map(({ task }) => task);
-    this.#members = new Set(withoutWaitingGangs({ ...input, pending }));
+    this.#startableMembers = new Set(withoutWaitingGangs({ ...input, pending }));
     const groups = new Set(toTry.map(({ group }) => group));
     this.#matcher = new Matcher(
-      { ...input, holders: this.#holders },
+      { ...input, holders: this.#holdByTask },
       (task) => groups.has(task.group) && this.#mayStart(task),
     );
   }
 
   run(): Placed {
     const { toTry } = this.#input;
-    const [placed, unusable] = [this.#placed, [] as Hold[]];
-    const holding = new Set(Array.from(this.#holders.keys(), ({ group }) => group));
+    const placed = this.#placed;
+    const unusable: Hold[] = [];
+    const holding = new Set(Array.from(this.#holdByTask.keys(), ({ group }) => group));
     for (const line of toTry.filter(({ group }) => holding.has(group)))
       for (const demand of line.demands) {
-        const hold = this.#servedHoldOf(demand.task);
+        const hold = this.#readyHoldOf(demand.task);
         if (hold === undefined) continue;
         if (this.#isFull()) return { placed, unusable, isComplete: false };
-        if (this.#try(line, demand) === 'placed' || this.#matcher.early.has(hold)) continue;
+        if (this.#try(line, demand) === 'placed') continue;
+        // The task of an early hold only waits for quota, or for the tasks of other holds.
+        if (this.#matcher.early.has(hold)) continue;
         // The task of a partial hold also needs other room, which may be held for another task.
         if (fits(line.group.resources, hold.resources)) unusable.push(hold);
       }
@@ -128,7 +143,8 @@ class Placing {
     const { toTry, rooms } = this.#input;
     this.#queues.skipUnchanged(toTry, rooms);
     for (const cursor of toTry.flatMap((line) => this.#cursorOf(line, 0))) this.#enqueue(cursor);
-    if (!this.#sweep()) return false;
+    if (!this.#visitPools()) return false;
+    // Even in a pool without lines, one framework may have to get its offer before another.
     if (this.#input.precedence?.exposedFrameworks().length)
       for (const { name } of rooms.pools) this.#visit(name);
     return true;
@@ -137,39 +153,44 @@ class Placing {
   #enqueue(cursor: Cursor): void {
     const { line, task } = cursor;
     this.#queues.add(cursor);
-    if (preemptsByTier(line.group) && this.#input.precedence?.mayPreempt(task))
-      this.#preempting.add(line);
-    const served = serviceOf(line.group) === undefined ? undefined : this.#input.servedFirst?.();
+    if (preemptsByTier(line.group) && this.#input.precedence?.isAllowedToEvict(task))
+      this.#preemptingLines.add(line);
+    const servedFirst =
+      serviceOf(line.group) === undefined ? undefined : this.#input.servedFirst?.();
     const mayBeFirst =
-      cursor.isDrained || isEssential(cursor.rank.grade) || served?.isPreempted(line.group);
-    if (mayBeFirst && served?.has(line.group)) this.#first.add(line);
+      cursor.isDrained || isEssential(cursor.rank.grade) || servedFirst?.isPreempted(line.group);
+    if (mayBeFirst && servedFirst?.has(line.group)) this.#servedFirstLines.add(line);
   }
 
   /** A line is not served first behind a higher priority of its role, which could evict its task. */
-  #isFirst(line: Line): boolean {
-    const head = this.#first.has(line) ? this.#queues.headBeside(line) : undefined;
+  #isServedFirst(line: Line): boolean {
+    const head = this.#servedFirstLines.has(line) ? this.#queues.headBeside(line) : undefined;
     if (head === undefined || byTierAndPriority(head.line.group, line.group) < 0) return false;
     return this.#input.servedFirst?.().has(line.group) === true;
   }
 
-  #firstOf({ role, framework }: Client, pool: string): Cursor | undefined {
-    if (framework || this.#first.size === 0) return undefined;
-    return this.#queues.of(pool, role).findLast(({ line }) => this.#isFirst(line));
+  #servedFirstOf({ role, framework }: Client, pool: string): Cursor | undefined {
+    if (framework || this.#servedFirstLines.size === 0) return undefined;
+    return this.#queues.of(pool, role).findLast(({ line }) => this.#isServedFirst(line));
   }
 
-  /** Visits the pools until a whole sweep has tried no line. Returns false if the round is full. */
-  #sweep(): boolean {
-    const { visited } = this.#input.lines;
-    let triesBefore = visited.size === 0 ? 0 : undefined;
+  /**
+   * Goes through all pools again and again, until one whole sweep has taken no turn. Returns false if
+   * the round is full. The next round then continues the sweep.
+   */
+  #visitPools(): boolean {
+    const { visitedPools } = this.#input.lines;
+    // Undefined during the rest of a sweep that an earlier round has begun.
+    let turnsBeforeSweep = visitedPools.size === 0 ? 0 : undefined;
     for (;;) {
-      const pool = this.#queues.nextPool(visited);
+      const pool = this.#queues.nextPool(visitedPools);
       if (pool === undefined) {
-        visited.clear();
-        if (triesBefore === this.#queues.turns) return true;
-        triesBefore = this.#queues.turns;
+        visitedPools.clear();
+        if (turnsBeforeSweep === this.#queues.turns) return true;
+        turnsBeforeSweep = this.#queues.turns;
       } else if (this.#isFull()) return false;
       else {
-        visited.add(pool);
+        visitedPools.add(pool);
         this.#visit(pool);
       }
     }
@@ -182,86 +203,103 @@ class Placing {
     this.#input.takeTurns({
       pool,
       roles: this.#queues.rolesIn(pool),
-      ask: (role, guaranteeRoom) => this.#answer(role, guaranteeRoom, { pool, isOver }),
+      ask: (role, guaranteeRoom) => this.#answerTurn(role, guaranteeRoom, { pool, isOver }),
       defers: (client) => this.#defers(client, pool),
-      yieldsTo: (client, stage) => this.#before(client, pool, stage),
+      yieldsTo: (client, stage) => this.#clientsBefore(client, pool, stage),
     });
   }
 
-  /** Returns the clients whose next task could evict that of `client`, even within its guarantee. */
-  #before(client: Client | undefined, pool: string, stage?: Stage): readonly Client[] {
+  /**
+   * Returns the clients that go before `client` even within its guarantee, because their next task
+   * could evict its next task. Without a client, returns the frameworks that go before other frameworks.
+   */
+  #clientsBefore(client: Client | undefined, pool: string, stage?: Stage): readonly Client[] {
     const { precedence } = this.#input;
-    const own = client && this.#nextOf(client, pool);
-    const isFirst = client !== undefined && this.#firstOf(client, pool) !== undefined;
-    const starting = client ? [own ?? []].flat() : (precedence?.exposedFrameworks() ?? []);
-    const frameworks = (isFirst ? [] : starting).flatMap(
-      (group) => precedence?.frameworksBefore(group, pool) ?? [],
-    );
+    const own = client && this.#nextGroupOf(client, pool);
+    const isServedFirst = client !== undefined && this.#servedFirstOf(client, pool) !== undefined;
+    let starting: readonly TaskGroup[] = [];
+    if (client === undefined) starting = precedence?.exposedFrameworks() ?? [];
+    else if (own !== undefined && !isServedFirst) starting = [own];
+    const frameworks = starting.flatMap((group) => precedence?.frameworksBefore(group, pool) ?? []);
     if (own === undefined || own.tier === 'production') return frameworks;
-    const ahead = Array.from(this.#preempting, ({ group: { role } }): Client => ({ role }))
-      .filter(({ role }) => this.#nextIn(pool, role)?.group.tier === 'production')
+    const evictors = Array.from(this.#preemptingLines, ({ group: { role } }): Client => ({ role }))
+      .filter(({ role }) => this.#nextTaskIn(pool, role)?.group.tier === 'production')
       .concat(frameworks);
-    // Beyond its guarantee, a client has the turn only if `#defers` has just found no such role.
-    if (ahead.length > 0 || isFirst || stage === 'rest') return ahead;
+    // In the stage `rest`, which follows the guarantees, `#defers` has just looked for a reclaimer.
+    if (evictors.length > 0 || isServedFirst || stage === 'rest') return evictors;
     // A role that uses 6 CPUs of a guarantee of 7 has the first turn, but would borrow a task of 3.
     const role = this.#reclaimerOf(own, pool);
     return role === undefined ? [] : [{ role }];
   }
 
-  #nextIn(pool: string, role: RolePath): PendingTask | undefined {
+  #nextTaskIn(pool: string, role: RolePath): PendingTask | undefined {
     return this.#queues.of(pool, role).at(-1)?.task;
   }
 
-  #nextOf(client: Client, pool: string): TaskGroup | undefined {
+  #nextGroupOf(client: Client, pool: string): TaskGroup | undefined {
     const { precedence } = this.#input;
-    return client.framework ? precedence?.nextOf(client) : this.#nextIn(pool, client.role)?.group;
+    return client.framework
+      ? precedence?.nextOf(client)
+      : this.#nextTaskIn(pool, client.role)?.group;
   }
 
-  /** Whether a queued task is served first, or could evict the client's next task, and so tries first. */
+  /**
+   * Whether the client gets no turn beyond its guarantee yet, because a queued task must try first:
+   * one that is served first, or one that could preempt or reclaim the client's next task.
+   */
   #defers(client: Client, pool: string): boolean {
-    const [{ precedence }, { role, framework }] = [this.#input, client];
-    const own = this.#nextOf(client, pool);
-    const isFirst = this.#firstOf(client, pool) !== undefined;
-    for (const line of isFirst || own?.tier === 'production' ? [] : this.#first)
-      if (this.#isFirst(line) && this.#queues.mayReach(line, pool)) return true;
+    const { precedence } = this.#input;
+    const { role, framework } = client;
+    const own = this.#nextGroupOf(client, pool);
+    const isServedFirst = this.#servedFirstOf(client, pool) !== undefined;
+    if (!isServedFirst && own?.tier !== 'production')
+      for (const line of this.#servedFirstLines)
+        if (this.#isServedFirst(line) && this.#queues.mayReach(line, pool)) return true;
     if (own === undefined) return false;
-    const colleague = framework && this.#queues.of(pool, role).at(-1);
-    if (colleague && precedence?.couldPreempt(colleague.task, own, colleague.rank)) return true;
+    // A framework also waits for a task of its own role that could preempt it.
+    const sameRole = framework && this.#queues.of(pool, role).at(-1);
+    if (sameRole && precedence?.couldPreempt(sameRole.task, own, sameRole.rank)) return true;
     if (own.tier === 'production') return false;
-    for (const line of this.#preempting) if (this.#queues.mayReach(line, pool)) return true;
-    return !isFirst && this.#reclaimerOf(own, pool) !== undefined;
+    for (const line of this.#preemptingLines) if (this.#queues.mayReach(line, pool)) return true;
+    return !isServedFirst && this.#reclaimerOf(own, pool) !== undefined;
   }
 
   /** Returns a role whose next queued task could reclaim the next task of `own`. */
   #reclaimerOf(own: TaskGroup, pool: string): RolePath | undefined {
-    const [{ precedence }, rivals] = [this.#input, this.#queues.rivalsOf(own.role, pool)];
-    const hasRivals = rivals.size > Number(rivals.has(own.role));
-    if (!hasRivals || !precedence?.mayBeReclaimed(own)) return undefined;
+    const { precedence } = this.#input;
+    const rivals = this.#queues.rivalsOf(own.role, pool);
+    const otherRivals = rivals.has(own.role) ? rivals.size - 1 : rivals.size;
+    if (otherRivals === 0 || !precedence?.isAtRiskOfReclaim(own)) return undefined;
     const couldReclaim = (path: RolePath | undefined): boolean => {
-      const next = path && this.#nextIn(pool, path);
+      const next = path && this.#nextTaskIn(pool, path);
       return next ? precedence.couldReclaim(next, own, pool) : false;
     };
-    if (!couldReclaim(this.#reclaiming)) this.#reclaiming = rivals.values().find(couldReclaim);
-    return this.#reclaiming;
+    if (!couldReclaim(this.#lastReclaimer))
+      this.#lastReclaimer = rivals.values().find(couldReclaim);
+    return this.#lastReclaimer;
   }
 
-  #answer(
+  /**
+   * Uses one turn of a role. `guaranteeRoom` is set if the role has the turn for an unmet guarantee,
+   * and says what is unmet. After `missed`, the allocator decides again whose turn it is.
+   */
+  #answerTurn(
     role: RolePath,
     guaranteeRoom: Resources | undefined,
     { pool, isOver }: { readonly pool: string; readonly isOver: () => boolean },
   ): ReturnType<TurnOptions['ask']> {
     const { precedence } = this.#input;
-    const isOwed = ({ line }: Cursor): boolean =>
+    const mayUseTurn = ({ line }: Cursor): boolean =>
       !guaranteeRoom || !isEmpty(min(guaranteeRoom, line.group.resources));
-    while (this.#queues.of(pool, role).some(isOwed)) {
+    while (this.#queues.of(pool, role).some(mayUseTurn)) {
       if (isOver() || this.#queues.postpones(pool, role)) return 'stop';
-      const first = guaranteeRoom ? undefined : this.#firstOf({ role }, pool);
+      const first = guaranteeRoom ? undefined : this.#servedFirstOf({ role }, pool);
       const cursor = this.#queues.take(pool, role, first);
       if (this.#useTurn(cursor, pool)) return 'placed';
       if (first) return 'missed';
       // The role may have had this turn only by the rank of the task that found no place.
-      const next = guaranteeRoom ? undefined : this.#nextIn(pool, role)?.group;
-      if (next && (next.tier !== cursor.line.group.tier || precedence?.mayBeReclaimed(next)))
+      const next = guaranteeRoom ? undefined : this.#nextTaskIn(pool, role)?.group;
+      if (next && (next.tier !== cursor.line.group.tier || precedence?.isAtRiskOfReclaim(next)))
         return 'missed';
     }
     return 'none';
@@ -270,27 +308,31 @@ class Placing {
   /** Tries the line's next task, and queues the line again. Returns true if the task was placed. */
   #useTurn(cursor: Cursor, pool: string): boolean {
     const { line, at, hadTurnIn = [] } = cursor;
-    this.#preempting.delete(line);
-    this.#first.delete(line);
-    if (this.#isRepeat(line) && this.#rescanned >= MAX_PER_ROUND.agents) return false;
+    this.#preemptingLines.delete(line);
+    this.#servedFirstLines.delete(line);
+    // In these three cases the line is not queued again. It stays awake for a later round.
+    if (this.#repeatsFullSearch(line) && this.#rescanned >= MAX_PER_ROUND.agents) return false;
     if (this.#input.nextInLine?.delays(line.group)) return false;
     if (this.#input.blocked?.delays(cursor, (task) => this.#turnOf(task))) return false;
     const turnIn = [...hadTurnIn, pool];
     const result = this.#try(line, line.demands[at] as Demand, turnIn);
-    const [isPlaced, hasMoved] = [result === 'placed', result === 'elsewhere'];
-    if (
-      isPlaced &&
-      (isEssential(cursor.rank.grade) || this.#input.jobShares.isFair(line.group.role))
-    )
-      this.#queues.rerank(line.group, ({ task }) => this.#turnOf(task));
-    // A rule may have read the labels of the task, in which the members of a backlog differ.
+    const isPlaced = result === 'placed';
+    const hasMoved = result === 'elsewhere';
+    const changesRanks =
+      isPlaced && (isEssential(cursor.rank.grade) || this.#input.jobShares.isFair(line.group.role));
+    if (changesRanks) this.#queues.rerank(line.group, ({ task }) => this.#turnOf(task));
+    // A miss by a rule about other Pods may be due to the task's labels. Then it says nothing about
+    // the other workloads of its backlog, which have other labels.
     if (isPlaced || this.#misses.get(line)?.at(-1)?.isRuled) this.#leaveBacklog(line);
     const [next] = hasMoved ? [{ ...cursor, hadTurnIn: turnIn }] : this.#cursorOf(line, at + 1);
     if (next !== undefined) this.#enqueue(next);
     return isPlaced;
   }
 
-  /** Queues the line that moves up, so that it has its turn in this round. */
+  /**
+   * Takes a workload out of its backlog of equal workloads. The one that moves up gets a turn in this
+   * round.
+   */
   #leaveBacklog({ group }: Line): void {
     const { backlogs, lines } = this.#input;
     const next = backlogs?.leave(group.jobKey);
@@ -303,27 +345,31 @@ class Placing {
     const { jobUid, resources, revocable } = task.group;
     const count = Math.min(line.demands.length, MAX_PER_ROUND.tasks);
     // If an equal task has found no room, this one can start only in its own hold.
-    const last = line.group.gang ? undefined : this.#misses.get(line)?.at(-1);
-    const among = last && !last.isRuled && !last.recheck?.length ? [] : line.among;
+    const lastMiss = line.group.gang ? undefined : this.#misses.get(line)?.at(-1);
+    const needsOwnHold = lastMiss && !lastMiss.isRuled && !lastMiss.recheck?.length;
+    const agentsToTry = needsOwnHold ? [] : line.agentsToTry;
     const { scanned } = this.#matcher;
-    const found = this.#matcher.place(task, { count, among, turnIn });
+    const found = this.#matcher.place(task, { count, among: agentsToTry, turnIn });
     if (found.kind === 'missed') {
-      if (this.#isRepeat(line)) this.#rescanned += this.#matcher.scanned - scanned;
+      if (this.#repeatsFullSearch(line)) this.#rescanned += this.#matcher.scanned - scanned;
       this.#noteMiss(line, found);
-      if (!this.#holders.has(task)) this.#blocked.set(line, task);
+      if (!this.#holdByTask.has(task)) this.#lastMissed.set(line, task);
       return found.kind;
     }
     this.#hasProgress = true;
     if (found.kind === 'elsewhere') line.pool = found.pool;
     else {
       this.#placed.set(demand, found);
-      const hold = this.#holders.get(task);
+      const hold = this.#holdByTask.get(task);
       if (!hold || !isWhole(hold)) this.#input.precedence?.noteStart(task.group, found.agent);
       this.#input.nextInLine?.notePlaced(task.group);
       if (serviceOf(task.group)) this.#input.servedFirst?.().notePlaced(task.group);
       this.#input.jobShares.users?.charge(task.group);
-      this.#replicas.set(serviceOf(task.group), this.#replicasOf(task.group) + 1);
-      this.#added.set(jobUid, sumOf([this.#added.get(jobUid) ?? {}, resources, revocable]));
+      this.#placedByService.set(serviceOf(task.group), this.#countPlacedOf(task.group) + 1);
+      this.#placedByJob.set(
+        jobUid,
+        sumOf([this.#placedByJob.get(jobUid) ?? {}, resources, revocable]),
+      );
     }
     return found.kind;
   }
@@ -334,49 +380,60 @@ class Placing {
     for (let at = from; at < line.demands.length; at++) {
       const demand = line.demands[at] as Demand;
       const { task } = demand;
-      if (this.#isBlocked(line, task) || this.#servedHoldOf(task) || !isReady(demand)) continue;
+      if (this.#isBlocked(line, task) || this.#readyHoldOf(task) || !isReady(demand)) continue;
       if (this.#mayStart(task)) return [{ ...this.#turnOf(task), line, at }];
       // A member waits for the holds of its gang, or for the Pods of the other members.
       this.#noteMiss(line, { kind: 'missed', isRuled: true });
     }
-    this.#hasProgress ||= line.among === undefined && !this.#isRepeat(line);
+    this.#hasProgress ||= line.agentsToTry === undefined && !this.#repeatsFullSearch(line);
     lines.sleep(line, this.#misses.get(line) ?? [], cycle);
     return [];
   }
 
-  /** A task with a hold or with promised quota may start where one without it could not. */
+  /**
+   * Whether the task need not be tried, because an equal one has found no place. It is tried if it
+   * has an advantage over that one: a hold, or quota that is set aside for it (a *promise*).
+   */
   #isBlocked(line: Line, task: PendingTask): boolean {
-    const [missed, { limits }] = [this.#blocked.get(line), this.#matcher];
-    if (missed === undefined || this.#holders.has(task)) return false;
+    const missed = this.#lastMissed.get(line);
+    const { limits } = this.#matcher;
+    if (missed === undefined || this.#holdByTask.has(task)) return false;
     return limits.hasPromise(missed) || !limits.hasPromise(task);
   }
 
-  #isRepeat({ among, searchedIn }: Line): boolean {
-    return among === undefined && searchedIn === this.#input.cycle;
+  #repeatsFullSearch({ agentsToTry, searchedInCycle }: Line): boolean {
+    return agentsToTry === undefined && searchedInCycle === this.#input.cycle;
   }
 
   #noteMiss(line: Line, miss: Miss): void {
-    if (!this.#misses.get(line)?.push(miss)) this.#misses.set(line, [miss]);
+    const misses = this.#misses.get(line);
+    if (misses) misses.push(miss);
+    else this.#misses.set(line, [miss]);
   }
 
+  /** Returns the keys that sort the task in its role's queue. They count the tasks placed in this round. */
   #turnOf(task: PendingTask): Turn {
     const { jobShares } = this.#input;
-    const heldBy = (uid: string) => sumOf([jobShares.heldBy(uid), this.#added.get(uid) ?? {}]);
+    const heldBy = (uid: string) =>
+      sumOf([jobShares.heldBy(uid), this.#placedByJob.get(uid) ?? {}]);
     const lackedBy = (group: TaskGroup) =>
-      (jobShares.lackedBy?.(group) ?? 0) - this.#replicasOf(group);
+      (jobShares.lackedBy?.(group) ?? 0) - this.#countPlacedOf(group);
     return nextTurnOf(task, { ...jobShares, heldBy, lackedBy });
   }
 
-  #replicasOf(group: TaskGroup): number {
-    return this.#replicas.get(serviceOf(group)) ?? 0;
+  #countPlacedOf(group: TaskGroup): number {
+    return this.#placedByService.get(serviceOf(group)) ?? 0;
   }
 
+  /** A gang's member starts only with its gang. An expected task has no Pod yet, and is never placed. */
   #mayStart(task: PendingTask): boolean {
-    return task.group.gang === undefined ? task.isExpected !== true : this.#members.has(task);
+    return task.group.gang === undefined
+      ? task.isExpected !== true
+      : this.#startableMembers.has(task);
   }
 
-  #servedHoldOf(task: PendingTask): Hold | undefined {
-    const hold = this.#holders.get(task);
+  #readyHoldOf(task: PendingTask): Hold | undefined {
+    const hold = this.#holdByTask.get(task);
     return hold && this.#matcher.served.has(hold) ? hold : undefined;
   }
 

@@ -21,7 +21,10 @@ import type { PoolChoice, PoolChoices } from './decidePoolWait.ts';
 
 const MAX_SHAPES = 20_000;
 
-/** Lists the pools that a task may wait for or ask a node in, including those without nodes. */
+/**
+ * Lists the pools that a task may wait for or ask a node in, including those without nodes. The
+ * answers are cached until a node, Agent, Pool or Quota changes.
+ */
 export class PoolCatalog {
   readonly #world: World;
   #choicesOf: ((group: TaskGroup) => PoolChoices) | undefined;
@@ -39,8 +42,10 @@ export class PoolCatalog {
     world.quotas.subscribeToChanges(resetOn(isQuotaChange));
   }
 
+  /** Returns the task's pools in *steps* of pools that it likes equally, the best step first. */
   choicesOf(group: TaskGroup): PoolChoices {
-    return (this.#choicesOf ??= readChoices(this.#world))(group);
+    this.#choicesOf ??= readChoices(this.#world);
+    return this.#choicesOf(group);
   }
 }
 
@@ -72,7 +77,10 @@ function readChoices(world: World): (group: TaskGroup) => PoolChoices {
   return memoize((group) => entryOf(byShape, fitKeyOf(group), () => read(group)));
 }
 
-/** Returns one pool that stands for the values of `byLabel` that are not known yet. */
+/**
+ * A Pool object with `byLabel` defines one pool for each value of that label, named `<Pool>/<value>`.
+ * Returns one pool that stands for all values that are not among `named`.
+ */
 function otherValuesOf(
   { metadata: { name }, spec }: PoolObject,
   named: readonly Pool[],

@@ -1,3 +1,14 @@
+/**
+ * Orders the pending tasks of one round for `placeTasks`. Each pool of nodes has its own turns, so
+ * each pool has one queue for each role. A queue holds *lines*: a line is the pending tasks of one
+ * task group.
+ *
+ * A line waits in one pool at a time, and moves on if its best place is in another. The pools to
+ * which it may still move *expect* it. Example: a task tries `reserved` before `spot`. While its line
+ * waits in `reserved`, `spot` expects it, and places other tasks only one by one, so that the line
+ * still finds its share there.
+ */
+
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { addCount, entryOf, memoizePair, removeFrom } from '../../../../common/model/memo.ts';
@@ -8,10 +19,7 @@ import { maySelect, poolSteps } from '../../placement/poolSteps.ts';
 import { compareRanks } from '../../sharing/rank.ts';
 import type { Line } from './lines.ts';
 
-/**
- * The tasks that a pool places in one visit. It places few while it *expects* lines, which wait in
- * another pool and may come next, so that these still find their share. With none it could starve.
- */
+/** How many tasks a pool places before the next pool has its turns. With none, a pool could starve. */
 const TASKS_PER_VISIT = { usual: 16, expecting: 1 } as const;
 /** A round postpones at most this many turns, so that no role holds a pool up for long. */
 const MAX_POSTPONED = 16;
@@ -24,17 +32,16 @@ export interface Cursor extends Turn {
   readonly hadTurnIn?: readonly string[];
 }
 
-/** The names of the pools, step by step, in which a task is likely to start. */
+/**
+ * Returns the pools that a task's rules may allow. Each *step* has pools that it likes equally, best
+ * step first.
+ */
 const likelySteps = memoizePair((pools: readonly Pool[], group: TaskGroup) =>
   poolSteps(pools, group)
     .map((step) => step.filter((pool) => maySelect(group, pool)).map(({ name }) => name))
     .filter((step) => step.length > 0),
 );
 
-/**
- * Holds the lines of one round, each in the pool where it waits for its turn, and says which pool
- * is visited next. A *sweep* visits each pool once, and may span several rounds.
- */
 export class PoolQueues {
   /** The number of turns that were taken or postponed. */
   turns = 0;
@@ -42,9 +49,12 @@ export class PoolQueues {
   readonly #pools: readonly Pool[];
   /** The lines of each pool and role. The next one comes last. No entry is empty. */
   readonly #queues = new Map<string, Map<RolePath, Cursor[]>>();
-  /** The roles that have lines, by pool and root. */
+  /**
+   * The roles that have lines, by `#rivalsKeyOf`. *Rivals* wait in one pool, and may reclaim from
+   * each other.
+   */
   readonly #rivals = new Map<string, Set<RolePath>>();
-  readonly #rivalryOf: (role: RolePath, pool: string) => string;
+  readonly #rivalsKeyOf: (role: RolePath, pool: string) => string;
   readonly #unsorted = new Set<Cursor[]>();
   /** The number of lines that each pool expects. */
   readonly #expected = new Map<string, number>();
@@ -52,16 +62,20 @@ export class PoolQueues {
   /** `rootOf` is equal for two roles if one of them may reclaim from the other. */
   constructor(pools: readonly Pool[], rootOf = (role: string) => role) {
     this.#pools = pools;
-    this.#rivalryOf = (role, pool) => `${pool} ${rootOf(role)}`;
+    this.#rivalsKeyOf = (role, pool) => `${pool} ${rootOf(role)}`;
   }
 
   /**
-   * Lets the lines skip the pools in which none of them has an agent to try. A line that skipped a
-   * pool alone could overtake a more urgent one.
+   * Starts each line in its first pool in which any line has a changed agent to try. A line skips a
+   * pool only if all lines do, because it could otherwise overtake a more urgent line in the next
+   * pool.
    */
   skipUnchanged(lines: readonly Line[], rooms: Pick<Rooms, 'poolsOf'>): void {
-    if (this.#pools.length === 1 || lines.some(({ among }) => among === undefined)) return;
-    const changed = rooms.poolsOf(new Set(lines.flatMap(({ among = [] }) => [...among])));
+    if (this.#pools.length === 1 || lines.some(({ agentsToTry }) => agentsToTry === undefined))
+      return;
+    const changed = rooms.poolsOf(
+      new Set(lines.flatMap(({ agentsToTry = [] }) => [...agentsToTry])),
+    );
     for (const line of lines)
       for (const step of likelySteps(this.#pools, line.group))
         line.pool ??= step.find((name) => changed.has(name));
@@ -70,13 +84,15 @@ export class PoolQueues {
   /** Queues a line where it last found room, or else in its first pool. */
   add(cursor: Cursor): void {
     const { line } = cursor;
-    const [pool, { role }] = [this.#poolOf(line), line.group];
+    const pool = this.#poolOf(line);
+    const { role } = line.group;
     const roles = entryOf(this.#queues, pool, () => new Map());
     const queue = entryOf(roles, role, () => []);
-    if (queue.push(cursor) === 1)
-      entryOf(this.#rivals, this.#rivalryOf(role, pool), () => new Set()).add(role);
+    queue.push(cursor);
+    if (queue.length === 1)
+      entryOf(this.#rivals, this.#rivalsKeyOf(role, pool), () => new Set()).add(role);
     this.#unsorted.add(queue);
-    this.#expect(line, 1);
+    this.#countAsExpected(line, 1);
   }
 
   /** Returns the role's lines in the pool. The next one comes last. */
@@ -92,17 +108,19 @@ export class PoolQueues {
 
   /** Removes one of the role's lines in the pool, by default the next. Assumes: there is one. */
   take(pool: string, role: RolePath, chosen?: Cursor): Cursor {
-    const [roles, queue] = [this.#queues.get(pool), this.of(pool, role) as Cursor[]];
-    const [cursor] = queue.splice(chosen ? queue.indexOf(chosen) : -1, 1) as [Cursor];
+    const roles = this.#queues.get(pool);
+    const queue = this.of(pool, role) as Cursor[];
+    const at = chosen ? queue.indexOf(chosen) : queue.length - 1;
+    const [cursor] = queue.splice(at, 1) as [Cursor];
     this.turns += 1;
     if (queue.length === 0 && roles?.delete(role))
-      removeFrom(this.#rivals, this.#rivalryOf(role, pool), role);
+      removeFrom(this.#rivals, this.#rivalsKeyOf(role, pool), role);
     if (roles?.size === 0) this.#queues.delete(pool);
-    this.#expect(cursor.line, -1);
+    this.#countAsExpected(cursor.line, -1);
     return cursor;
   }
 
-  /** Ranks the lines of a job again, in all pools. The other lines of its user follow. */
+  /** Ranks the lines of a job again, in all pools. In a fair role, the other lines of its user move too. */
   rerank({ role, jobUid }: TaskGroup, turnOf: (cursor: Cursor) => Turn): void {
     for (const roles of this.#queues.values()) {
       const queue = roles.get(role) ?? [];
@@ -114,16 +132,16 @@ export class PoolQueues {
     }
   }
 
-  /** Returns the roles with lines in the pool that have the root of this role, which may be among them. */
+  /** Returns the role's rivals in the pool. The role itself is among them if it has a line there. */
   rivalsOf(role: RolePath, pool: string): ReadonlySet<RolePath> {
-    return this.#rivals.get(this.#rivalryOf(role, pool)) ?? new Set();
+    return this.#rivals.get(this.#rivalsKeyOf(role, pool)) ?? new Set();
   }
 
   rolesIn(pool: string): readonly RolePath[] {
     return [...(this.#queues.get(pool)?.keys() ?? [])];
   }
 
-  /** Returns the next pool of a sweep that has visited these pools, or undefined at its end. */
+  /** Returns a pool with lines that is not `visited` yet. A pool that expects no line comes first. */
   nextPool(visited: ReadonlySet<string>): string | undefined {
     const due = this.#pools.filter(({ name }) => this.#queues.has(name) && !visited.has(name));
     return (due.find(({ name }) => !this.#expected.get(name)) ?? due[0])?.name;
@@ -137,15 +155,18 @@ export class PoolQueues {
 
   /** True if the line waits in the pool, or the pool expects it. */
   mayReach(line: Line, pool: string): boolean {
-    return this.#poolOf(line) === pool || this.#aheadOf(line).includes(pool);
+    return this.#poolOf(line) === pool || this.#laterPoolsOf(line).includes(pool);
   }
 
-  /** Lets a role keep its turn here while a line of higher rank waits in another pool, and may come. */
+  /**
+   * Postpones the role's turn in the pool, and returns true, if the pool expects a line of that role
+   * with a higher rank than the next one.
+   */
   postpones(pool: string, role: RolePath): boolean {
     if (!this.#expected.get(pool) || this.#postponed >= MAX_POSTPONED) return false;
     const own = this.of(pool, role).at(-1) as Cursor;
     const mayCome = ({ rank, line }: Cursor): boolean =>
-      compareRanks(rank, own.rank) > 0 && this.#aheadOf(line).includes(pool);
+      compareRanks(rank, own.rank) > 0 && this.#laterPoolsOf(line).includes(pool);
     if (![...this.#queues.values()].some((roles) => roles.get(role)?.some(mayCome))) return false;
     this.#postponed += 1;
     this.turns += 1;
@@ -160,14 +181,15 @@ export class PoolQueues {
   }
 
   /** Returns the other pools of the line's present step, and the pools of its later steps. */
-  #aheadOf(line: Line): readonly string[] {
+  #laterPoolsOf(line: Line): readonly string[] {
     if (this.#pools.length === 1) return [];
-    const [own, steps] = [this.#poolOf(line), likelySteps(this.#pools, line.group)];
+    const own = this.#poolOf(line);
+    const steps = likelySteps(this.#pools, line.group);
     const at = steps.findIndex((step) => step.includes(own));
     return steps.slice(Math.max(0, at)).flatMap((step) => step.filter((name) => name !== own));
   }
 
-  #expect(line: Line, by: 1 | -1): void {
-    for (const name of this.#aheadOf(line)) addCount(this.#expected, name, by);
+  #countAsExpected(line: Line, by: 1 | -1): void {
+    for (const name of this.#laterPoolsOf(line)) addCount(this.#expected, name, by);
   }
 }

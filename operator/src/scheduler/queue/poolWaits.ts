@@ -32,9 +32,10 @@ interface TaskWaits {
 }
 
 /**
- * Applies `fallbackSeconds`. While later pools are closed to a task, the queue has it with one more
- * constraint, so that placement, passes and placeholders obey the wait without knowing of it.
- * `RetryWaits` then closes single agents to a retry in the same way.
+ * Applies `fallbackSeconds`: a task waits that long for a pool that it prefers, before it may use the
+ * later pools. Until then, the queue has the task with one more constraint, which closes those pools.
+ * So placement, passes and placeholders obey the wait without knowing of it. `RetryWaits` closes
+ * single agents to a retry in the same way.
  * Guarantees: a wait for a pool follows from `PendingTask.sinceMs`, so a new leader continues it.
  */
 export class PoolWaits {
@@ -42,8 +43,8 @@ export class PoolWaits {
   readonly #options: Options;
   /** The pending tasks of each workload, and the waits that `apply` gave them, as text. */
   readonly #applied = new Map<string, { pending: readonly Demand[]; waits: string }>();
-  /** The workloads with a task that is young enough to wait. */
-  readonly #young = new Set<string>();
+  /** The workloads with a task whose fallback times have not all passed. `review` decides them again. */
+  readonly #mayStillWait = new Set<string>();
   readonly #retries: RetryWaits;
   #holds: LedgerNews['holds'] = new Map();
   #timer: { readonly atMs: number; readonly cancel: CancelTimer } | undefined;
@@ -58,7 +59,7 @@ export class PoolWaits {
     });
     options.world.pools.subscribeToChanges((event) => {
       if (!isSpecChange(event) || this.#applied.size === 0) return;
-      for (const key of this.#applied.keys()) this.#young.add(key);
+      for (const key of this.#applied.keys()) this.#mayStillWait.add(key);
       options.onDue();
     });
   }
@@ -69,7 +70,9 @@ export class PoolWaits {
     if (pending.length === 0) this.#applied.delete(key);
     else this.#applied.set(key, { pending, waits: textOf(waits) });
     if (waits.size === 0) return this.#retries.apply(key, pending);
-    const waitOf = new Map([...waits].flatMap(([own, wait]) => own.map((each) => [each, wait])));
+    const waitOf = new Map(
+      [...waits].flatMap(([tasks, wait]) => tasks.map((each) => [each, wait])),
+    );
     const inOpenPools = pending.map((demand) => ({
       ...demand,
       task: { ...demand.task, group: withPoolWait(demand.task.group, waitOf.get(demand)) },
@@ -82,42 +85,43 @@ export class PoolWaits {
     this.#holds = holds;
     const retrying = this.#retries.review();
     this.#reviewAt(this.#retries.nextEndMs());
-    const falling = [...this.#young].filter((key) => {
+    const withOtherPools = [...this.#mayStillWait].filter((key) => {
       const { pending = [], waits } = this.#applied.get(key) ?? {};
       return textOf(this.#decide(key, pending)) !== waits;
     });
-    return [...new Set([...falling, ...retrying])];
+    return [...new Set([...withOtherPools, ...retrying])];
   }
 
   /** Returns the waits for a report, if there are any. */
   waitOf(group: TaskGroup, sinceMs: number): TaskWaits | undefined {
-    const [pools, retry] = [this.#poolWaitOf(group, sinceMs), this.#retries.waitOf(group.jobKey)];
-    return (pools ?? retry) && { pools, retry };
+    const pools = this.#poolWaitOf(group, sinceMs);
+    const retry = this.#retries.waitOf(group.jobKey);
+    return pools || retry ? { pools, retry } : undefined;
   }
 
-  /** Holds count only if no task of the workload is without one. */
+  /** Outside a gang, the report ignores the holds unless every pending task of the workload has one. */
   #poolWaitOf(group: TaskGroup, sinceMs: number): PoolWait | undefined {
     if (!this.#hasFallback() || !isInMainPart(group.gang)) return undefined;
     const { pending = [] } = this.#applied.get(group.jobKey) ?? {};
     const holds = byWorkload(this.#holds).get(group.jobKey) ?? [];
     return group.gang
-      ? this.#waitOf(group, Math.min(sinceMs, oldestOf(pending)), holds)
-      : this.#waitOf(group, sinceMs, holds.length < pending.length ? [] : holds);
+      ? this.#decideWait(group, Math.min(sinceMs, oldestOf(pending)), holds)
+      : this.#decideWait(group, sinceMs, holds.length < pending.length ? [] : holds);
   }
 
   #decide(key: string, pending: readonly Demand[]): Waits {
     const waits = new Map<readonly Demand[], PoolWait>();
-    this.#young.delete(key);
+    this.#mayStillWait.delete(key);
     if (!this.#hasFallback()) return waits;
     const holds = byWorkload(this.#holds).get(key) ?? [];
-    for (const { group, sinceMs, demands } of cohortsOf(pending)) {
+    for (const { group, sinceMs, demands } of waitingAlike(pending)) {
       const longestMs = this.catalog
         .choicesOf(group)
         .reduce((sum, step) => sum + fallbackMsOf(step), 0);
       if (this.#options.clock.nowMs() >= sinceMs + longestMs) continue;
-      this.#young.add(key);
-      for (const [own, alike] of byHolds(demands, holds)) {
-        const wait = this.#waitOf(group, sinceMs, own);
+      this.#mayStillWait.add(key);
+      for (const [ownHolds, alike] of byHolds(demands, holds)) {
+        const wait = this.#decideWait(group, sinceMs, ownHolds);
         if (wait !== undefined) waits.set(alike, wait);
       }
     }
@@ -125,10 +129,11 @@ export class PoolWaits {
     return waits;
   }
 
-  #waitOf(group: TaskGroup, sinceMs: number, holds: readonly Hold[]): PoolWait | undefined {
+  #decideWait(group: TaskGroup, sinceMs: number, holds: readonly Hold[]): PoolWait | undefined {
     const { world, clock, consumption } = this.#options;
-    // The instance of a job's successor is down, and its update has planned with all pools. A guest's
-    // successor exists while the old Pod still stops, and would leave its held room for a later pool.
+    // A job's successor waits for no pool: its instance is down, and its update has planned with all
+    // pools. A guest's successor does wait. It exists while the old Pod still stops, and would
+    // otherwise leave its held room for a later pool.
     const isSuccessor = holds.some(({ purpose }) => purpose.takesOver !== undefined);
     if (isSuccessor && parseJobKey(group.jobKey).kind !== POD_SETS.kind) return undefined;
     return decidePoolWait(group, {
@@ -157,6 +162,7 @@ export class PoolWaits {
   }
 }
 
+/** Maps each list of tasks that wait alike to their wait. */
 type Waits = ReadonlyMap<readonly Demand[], PoolWait>;
 
 const textOf = (waits: Waits): string =>
@@ -169,8 +175,11 @@ const byWorkload = memoize((holds: LedgerNews['holds']) =>
 const oldestOf = (demands: readonly Demand[]): number =>
   demands.reduce((oldest, { task }) => Math.min(oldest, task.sinceMs), Number.POSITIVE_INFINITY);
 
-/** Divides tasks into those that wait alike. In a gang the main part waits, and the others follow it. */
-const cohortsOf = memoize((pending: readonly Demand[]) => {
+/**
+ * Divides tasks into lists with the same group and waiting time. A gang waits as one, by its *main*
+ * (largest) part. Its other parts follow that part, and are left out.
+ */
+const waitingAlike = memoize((pending: readonly Demand[]) => {
   const main = pending.filter(({ task }) => isInMainPart(task.group.gang));
   return [...Map.groupBy(main, ({ task: { group } }) => (group.gang ? 'gang' : group)).values()]
     .flatMap((alike) => [
@@ -185,6 +194,7 @@ const cohortsOf = memoize((pending: readonly Demand[]) => {
 
 const NO_HOLDS: readonly Hold[] = [];
 
+/** Groups the tasks by their own holds. The members of a gang share all holds. */
 function byHolds(demands: readonly Demand[], holds: readonly Hold[]) {
   if (holds.length === 0 || demands[0]?.task.group.gang) return new Map([[holds, demands]]);
   const byInstance = Map.groupBy(holds, ({ instance }) => instance);
@@ -193,7 +203,7 @@ function byHolds(demands: readonly Demand[], holds: readonly Hold[]) {
 
 const narrowed = memoize((_group: TaskGroup) => new Map<string, TaskGroup>());
 
-/** Adds the constraint of a wait. Tasks with the same closed pools share a group, and so a line. */
+/** Adds the constraint of a wait. Tasks with the same closed pools share one group object. */
 export function withPoolWait(group: TaskGroup, wait: PoolWait | undefined): TaskGroup {
   if (wait === undefined) return group;
   const rule = { attribute: POOL_ATTRIBUTE, operator: 'NotIn', isPoolWait: true } as const;

@@ -1,3 +1,12 @@
+/**
+ * Computes the position of each waiting workload in its role's queue, for its status. The positions
+ * follow the order in which the scheduler tries to place tasks.
+ *
+ * A *backlog* is a sorted list of equal workloads, its *members*. Only the first `FRONT` members, its
+ * *front*, are sorted into the role's queue. The members behind the front are counted by binary
+ * search, and their positions are rounded up to a power of ten, so that their statuses seldom change.
+ */
+
 import { countWhile } from '../../../../common/model/countWhile.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
@@ -24,7 +33,7 @@ interface QueueSources {
   readonly shares: () => JobShares;
 }
 
-/** A member of a backlog is no service, and has used nothing. */
+/** Returns the sort keys of a member. It is no service and has used nothing, so its shares are 0. */
 const turnOf = ({ task }: Member, users: JobShares['users']): Turn => ({
   task,
   user: users?.of(task.group),
@@ -34,15 +43,14 @@ const turnOf = ({ task }: Member, users: JobShares['users']): Turn => ({
   pastShare: 0,
 });
 
-/**
- * Computes the position of each waiting workload in its role's queue. The positions follow the
- * order in which the scheduler tries to place tasks.
- */
 export class QueuePositions {
   readonly #sources: QueueSources;
   #queues: ReadonlyMap<RolePath, readonly Turn[]> = new Map();
   #turns = new Map<string, Turn>();
-  /** The shares by which the queues were sorted. Later ones would not tie with them. */
+  /**
+   * The users' shares by which the queues were sorted. A task with newer shares would not tie with
+   * its equals.
+   */
   #users: JobShares['users'];
   #sorted = { atMs: 0, size: 0 };
 
@@ -67,7 +75,8 @@ export class QueuePositions {
     const member = backlogs.behind(key);
     if (member === undefined) return position;
     // The sorted queues may be older than the front.
-    return (member.position = roundedPosition(Math.max(position, FRONT + 1)));
+    member.position = roundedPosition(Math.max(position, FRONT + 1));
+    return member.position;
   }
 
   /** Yields the workloads behind a front whose rounded position has changed since they asked for it. */
@@ -78,17 +87,20 @@ export class QueuePositions {
       for (const backlog of inRole) yield* this.#outdatedIn(backlog, inRole);
   }
 
+  /** Goes through the members in runs that have the same rounded position: 100, 1000 and so on. */
   *#outdatedIn({ members }: Backlog, inRole: readonly Backlog[]): Generator<string> {
-    for (let [at, bound] = [FRONT, FRONT]; at < members.length; ) {
-      const most = (bound = roundedPosition(bound + 1));
+    let at = FRONT;
+    let rounded = FRONT;
+    while (at < members.length) {
+      rounded = roundedPosition(rounded + 1);
       const end = countWhile(
         members,
-        (each) => this.#positionOf(turnOf(each, this.#users), inRole) <= most,
+        (each) => this.#positionOf(turnOf(each, this.#users), inRole) <= rounded,
       );
       for (; at < end; at++) {
         const member = members[at] as Member;
-        if ((member.position ?? most) === most) continue;
-        member.position = most;
+        if (member.position === undefined || member.position === rounded) continue;
+        member.position = rounded;
         yield member.key;
       }
     }

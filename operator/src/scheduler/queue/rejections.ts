@@ -6,22 +6,24 @@ import { podRefusal } from '../../tasks/podRefusal.ts';
 import { taskKey } from '../taskKey.ts';
 import type { Demand } from '../workload.ts';
 
-/**
- * When the API server refuses Pods of a workload, the first refused task becomes the *probe*, which
- * is retried by `POD_RETRY`, because no watch event reports a new permission or freed quota. This is
- * the maximum back-off of the other tasks. It ends early if any refused task of the workload starts.
- */
+/** The longest back-off of a task that is not the probe. */
 const REJECTION_MAX_MS = 120_000;
 
 interface Rejection {
   /** The key of the workload. */
   readonly key: string;
+  /** The `taskKey` of the refused task. */
+  readonly task: string;
   readonly count: number;
   readonly fault: JobFault;
 }
 
 /**
  * Tracks the pending tasks whose Pods the API server has refused, and the back-off of each task.
+ *
+ * No watch event reports a new permission or freed quota. So the first refused task of a workload is
+ * its *probe*, and is retried as often as `POD_RETRY` says. Its other tasks back off for longer,
+ * until any refused task of the workload starts.
  */
 export class Rejections {
   /** The rejections, by `taskKey`. */
@@ -29,7 +31,7 @@ export class Rejections {
 
   /** Returns the fault of a workload: why the API server refused the Pod of its probe task. */
   faultOf(key: string): JobFault | undefined {
-    return this.#probeOf(key)?.[1].fault;
+    return this.#probeOf(key)?.fault;
   }
 
   /** Returns the earliest time at which the task may be launched. */
@@ -38,9 +40,11 @@ export class Rejections {
   }
 
   add({ task: pending, templateHash }: Demand, failure: LaunchFailure, nowMs: number): JobFault {
-    const [task, { jobKey: key, tier }] = [taskKey(pending), pending.group];
+    const task = taskKey(pending);
+    const { jobKey: key, tier } = pending.group;
     const count = (this.#byTask.get(task)?.count ?? 0) + 1;
-    const isProbe = (this.#probeOf(key)?.[0] ?? task) === task;
+    const probe = this.#probeOf(key);
+    const isProbe = probe === undefined || probe.task === task;
     const retry = POD_RETRY[failure.reason === 'Unavailable' ? 'unavailable' : 'refused'];
     const longestMs = isProbe ? retry.longestMs : REJECTION_MAX_MS;
     const fault = {
@@ -49,7 +53,7 @@ export class Rejections {
       retryAtMs: nowMs + backOffMs({ ...retry, longestMs }, count),
       templateHash,
     };
-    this.#byTask.set(task, { key, count, fault });
+    this.#byTask.set(task, { key, task, count, fault });
     return fault;
   }
 
@@ -77,7 +81,7 @@ export class Rejections {
         this.#byTask.delete(task);
   }
 
-  #probeOf(key: string): readonly [string, Rejection] | undefined {
-    return this.#byTask.entries().find(([, rejection]) => rejection.key === key);
+  #probeOf(key: string): Rejection | undefined {
+    return this.#byTask.values().find((rejection) => rejection.key === key);
   }
 }

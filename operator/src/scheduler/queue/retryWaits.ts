@@ -2,8 +2,8 @@
  * Keeps a retry of batch work off the agents that `FailureBook` blames for its failures. A low rank for
  * those agents is not enough: on a full cluster a broken one alone has room, and uses up every retry.
  *
- * The retry waits only if another agent could hold it. The blame may be wrong, so a retry that the job
- * can spare waits for `SPARE_WAIT_MS`. Only its last try waits for as long as its failure is remembered.
+ * The retry waits only if another agent could hold it. The blame may be wrong, so it waits only for
+ * `SPARE_WAIT_MS` while the job has further tries. The last try waits until its failure is forgotten.
  * The wait must cost no other task its room. So a retry that has passed over free room takes nothing
  * but free room from then on, even if another job has filled the agent since.
  *
@@ -58,7 +58,10 @@ interface Entry {
   dueMs: number;
 }
 
-/** A new leader knows the failed Pods that still exist, and reads in the status who has passed over room. */
+/**
+ * A new leader continues the waits: it reads the failed Pods that still exist, and the stored cause
+ * of each wait.
+ */
 export class RetryWaits {
   readonly #options: Options;
   readonly #entries = new Map<string, Entry>();
@@ -107,9 +110,11 @@ export class RetryWaits {
 
   #decide(key: string, pending: readonly Demand[]): Entry['waits'] {
     const { world, workloads, clock, allocation, holdsOf } = this.#options;
-    const former = this.#entries.get(key)?.waits;
-    const hadPassed = (pod: string): boolean =>
-      former?.size ? former.get(pod)?.state === 'passedRoom' : showsPassedRoom(workloads.get(key));
+    const formerWaits = this.#entries.get(key)?.waits;
+    const hadPassedRoom = (pod: string): boolean =>
+      formerWaits?.size
+        ? formerWaits.get(pod)?.state === 'passedRoom'
+        : showsPassedRoom(workloads.get(key));
     const failures = (pending[0] && world.retriedOf?.(pending[0].task.group.jobUid)) ?? [];
     const retries = pending.filter((demand) => waitEndMs(demand, failures) > clock.nowMs());
     const blamed = failures.filter(({ isAvoided }) => isAvoided);
@@ -122,24 +127,26 @@ export class RetryWaits {
     else this.#entries.set(key, entry);
     if (failedOn.length === 0) return entry.waits;
     for (const [group, alike] of Map.groupBy(retries, ({ task }) => task.group)) {
-      const other = findOtherAgent(allocation, group, failedOn);
-      if (other === undefined) continue;
-      entry.watched.push(other);
+      const otherAgent = findOtherAgent(allocation, group, failedOn);
+      if (otherAgent === undefined) continue;
+      entry.watched.push(otherAgent);
       const lacks = failedOn.map((agent) => lackOn(allocation, group, agent));
       const hasRoom = lacks.includes(undefined);
       // Quota can come without a change of these agents, so each cycle looks again.
       if (lacks.includes('quota')) entry.dueMs = 0;
       for (const demand of alike) {
-        const [{ task, notBeforeMs = 0 }, untilMs] = [demand, waitEndMs(demand, failures)];
-        // Room that was made for the retry is not given up.
+        const { task, notBeforeMs = 0 } = demand;
+        const untilMs = waitEndMs(demand, failures);
+        // The retry does not avoid an agent on which room is held for it.
         const heldOn = holdsOf(key).find(({ instance }) => instance === task.instance)?.agent;
-        const hasPassed = hadPassed(task.podName) || (hasRoom && !heldOn);
+        const hasPassedRoom = hadPassedRoom(task.podName) || (hasRoom && !heldOn);
         const isDue = notBeforeMs <= clock.nowMs();
         entry.dueMs = Math.min(entry.dueMs, untilMs, isDue ? Infinity : notBeforeMs);
+        const stateOnceDue = hasPassedRoom ? 'passedRoom' : 'noRoom';
         entry.waits.set(task.podName, {
           avoided: failedOn.filter((agent) => agent !== heldOn),
           untilMs,
-          state: isDue ? (hasPassed ? 'passedRoom' : 'noRoom') : 'backingOff',
+          state: isDue ? stateOnceDue : 'backingOff',
         });
       }
     }
@@ -147,7 +154,7 @@ export class RetryWaits {
   }
 }
 
-/** Returns when a task stops avoiding agents. For a first try, that is long ago. */
+/** Returns when a task stops avoiding agents, or 0 if it avoids none, as on a first try. */
 function waitEndMs({ task, isLastTry }: Demand, failures: readonly RetriedFailure[]): number {
   const own = failures.findLast(({ instance }) => instance === task.instance);
   // In an Indexed Job, a Pod of another index may have taken the number of the failed Pod.
@@ -205,7 +212,7 @@ const ONLY_FREE_ROOM = {
 
 const narrowed = memoize((_group: TaskGroup) => new Map<string, TaskGroup>());
 
-/** Adds the constraint of a wait. Retries with equal waits share a group, and so a line. */
+/** Adds the constraint of a wait. Retries with equal waits share one group object. */
 export function withRetryWait(group: TaskGroup, wait: RetryWait | undefined): TaskGroup {
   if (wait === undefined) return group;
   const rule = { attribute: 'hostname', operator: 'NotIn', isRetryWait: true } as const;

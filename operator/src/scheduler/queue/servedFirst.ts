@@ -6,8 +6,11 @@
  * - the replacement of an essential task that a drain or a higher tier has evicted;
  * - the extra Pod of a rollout, while no other extra Pod of its role is younger than `minRunSeconds`.
  *
- * This is an order, and no right to evict. A fair share may take an extra Pod back after that time. If
- * that Pod was not ready, its template is no longer served first, so it costs the other roles one Pod, once.
+ * The *extra Pod* is the one that a rollout starts beyond its replicas, before it stops an old Pod.
+ *
+ * This is an order, and no right to evict. After `minRunSeconds`, another role may reclaim an extra Pod.
+ * If that Pod was not ready, its template counts as *stuck*, and is no longer served first. So a broken
+ * template costs the other roles one Pod, once.
  */
 
 import { isEssential } from '../../../../common/model/grade.ts';
@@ -44,8 +47,8 @@ export interface ServedFirstSources
 export class ServedFirst {
   readonly #sources: ServedFirstSources;
   /** The services of the tasks that have been placed since this instance was made. */
-  readonly #placed: (string | undefined)[] = [];
-  readonly #known = new Map<TaskGroup, boolean>();
+  readonly #placedServices: (string | undefined)[] = [];
+  readonly #isFirstByGroup = new Map<TaskGroup, boolean>();
 
   constructor(sources: ServedFirstSources) {
     this.#sources = sources;
@@ -53,15 +56,15 @@ export class ServedFirst {
 
   notePlaced(group: TaskGroup): void {
     if (serviceOf(group) === undefined) return;
-    this.#placed.push(serviceOf(group));
-    this.#known.clear();
+    this.#placedServices.push(serviceOf(group));
+    this.#isFirstByGroup.clear();
   }
 
   has(group: TaskGroup): boolean {
     if (!isCandidate(group)) return false;
     const isFirst = () =>
-      this.#isDisplaced(group) || (this.#isExtraPod(group) && !this.#rolloutAhead(group));
-    return entryOf(this.#known, group, isFirst);
+      this.#replacesEssential(group) || (this.#isExtraPod(group) && !this.#rolloutAhead(group));
+    return entryOf(this.#isFirstByGroup, group, isFirst);
   }
 
   /** Tells an evicted task or an extra Pod what it waits for, and how it can start sooner. */
@@ -82,7 +85,11 @@ export class ServedFirst {
     return `it gets capacity that comes free after the rollout of ${ahead.titleOf?.(0) ?? ahead.key} has had its extra Pod${advice()}`;
   }
 
-  #isDisplaced(group: TaskGroup): boolean {
+  /**
+   * Whether the group's next task replaces an evicted one, and is essential. `lackedBy` counts the
+   * essential tasks that the service lacks.
+   */
+  #replacesEssential(group: TaskGroup): boolean {
     const { world, workloads, isDrained, lackedBy } = this.#sources;
     const isEssentialByItself = ({ podName: name }: PendingTask): boolean => {
       const pod = world.pods.get({ namespace: parseJobKey(group.jobKey).namespace, name });
@@ -99,17 +106,24 @@ export class ServedFirst {
 
   /** Whether a higher tier has evicted more of the service's tasks than have started since. */
   isPreempted(group: TaskGroup): boolean {
-    const [{ world, workloads }, service] = [this.#sources, serviceOf(group)];
+    const { world, workloads } = this.#sources;
+    const service = serviceOf(group);
     if (service === undefined) return false;
     const startedSince = (at: string): number =>
       liveTasksOf(world, service).filter((task) => task.createdAtMs >= parseTime(at)).length +
       this.#countStarting(service);
-    return (workloads.get(group.jobKey)?.records.preempted ?? [])
-      .filter(({ rule }) => rule === 'TierAboveVictims')
-      .some(({ at }, index, all) => startedSince(at) < all.length - index);
+    const { preempted = [] } = workloads.get(group.jobKey)?.records ?? {};
+    const oldestFirst = preempted.filter(({ rule }) => rule === 'TierAboveVictims');
+    return oldestFirst.some(({ at }, index) => {
+      const evictedSince = oldestFirst.length - index;
+      return startedSince(at) < evictedSince;
+    });
   }
 
-  /** An extra Pod is no larger than an old one, or a rollout would be a way to grow. */
+  /**
+   * Whether the next task counts as an extra Pod. One that is larger than the old Pods does not, or a
+   * rollout would be a way to grow.
+   */
   #isExtraPod(group: TaskGroup): boolean {
     if (!this.isSurge(group) || this.#isStuck(group)) return false;
     return this.#fitsOldPod(group) && this.#minRunMsIn(group.role) > 0;
@@ -145,7 +159,8 @@ export class ServedFirst {
       const [pod] = world.pods.byIndex('podSet', key);
       const service = (pod && serviceOfGuest(pod)) ?? uid;
       if (service === serviceOf(group)) return false;
-      const [live, starting] = [liveTasksOf(world, service), this.#countStarting(service)];
+      const live = liveTasksOf(world, service);
+      const starting = this.#countStarting(service);
       if (live.length + starting !== rolloutSize?.()) return records.gathering !== undefined;
       return starting > 0 || live.some(({ createdAtMs }) => createdAtMs > youngFromMs);
     };
@@ -166,7 +181,7 @@ export class ServedFirst {
   }
 
   #countPlaced(service: string | undefined): number {
-    return this.#placed.filter((each) => each === service).length;
+    return this.#placedServices.filter((each) => each === service).length;
   }
 
   #countStarting(service: string | undefined): number {

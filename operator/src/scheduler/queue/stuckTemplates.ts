@@ -7,7 +7,11 @@ import type { Demand, Workload } from '../workload.ts';
 
 const MAX_WORKLOADS = 1_000;
 
-/** Knows the templates of which reclaim has taken a Pod that was not ready. It would take the next one too. */
+/**
+ * Remembers the Pod templates that are *stuck*: reclaim has evicted one of their Pods before it
+ * became ready. The next Pod would probably end in the same way, so `ServedFirst` no longer prefers
+ * such a rollout.
+ */
 export class StuckTemplates {
   readonly #pods: World['pods'];
   /** The last Pod of each workload that was stopped while it was not ready. */
@@ -16,17 +20,19 @@ export class StuckTemplates {
   constructor({ pods }: World) {
     this.#pods = pods;
     pods.track((before, after) => {
-      const task = before && (!after || after.metadata.deletionTimestamp) && liveTaskOf(before);
+      const isStopped = after === undefined || after.metadata.deletionTimestamp;
+      const task = before && isStopped ? liveTaskOf(before) : undefined;
       if (!task || !task.jobKey || task.deleting || task.readySinceMs !== undefined) return;
       const template = revisionOf(task.pod) ?? task.templateHash;
       this.#stopped.set(task.jobKey, { pod: task.key, template });
     });
   }
 
+  /** Whether the pending task has the stuck template of its workload. */
   has({ key, records }: Workload, { task, templateHash }: Demand): boolean {
     const stopped = this.#stopped.get(key);
-    const loss = records.preempted.findLast(({ pod }) => pod === stopped?.pod);
-    if (!loss?.rule.startsWith('Reclaim')) return false;
+    const eviction = records.preempted.findLast(({ pod }) => pod === stopped?.pod);
+    if (!eviction?.rule.startsWith('Reclaim')) return false;
     const pod = this.#pods.get({ namespace: parseJobKey(key).namespace, name: task.podName });
     return stopped?.template === ((pod && revisionOf(pod)) ?? templateHash);
   }

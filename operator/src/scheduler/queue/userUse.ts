@@ -27,8 +27,10 @@ interface Charge {
 }
 
 /**
- * Tracks what the namespaces and users of the roles with `jobOrder: fair` hold, and have held recently.
- * The jobs of a namespace that name no user count as one user.
+ * Tracks what each user holds, and has held recently, in the roles with `jobOrder: fair`. The queue
+ * serves the user with the least first. Each task is charged to two *accounts*: that of its
+ * namespace, and that of its user, who is named by a label. The jobs of a namespace that name no user
+ * count as one user.
  */
 export class UserUse {
   readonly accounts: Accounts;
@@ -42,11 +44,11 @@ export class UserUse {
     const { pods, roles } = options.world;
     this.#options = options;
     this.accounts = new Accounts(options.clock);
-    pods.subscribe(({ kind, object }) => this.#count(object, kind !== 'deleted'));
+    pods.subscribe(({ kind, object }) => this.#recharge(object, kind !== 'deleted'));
     roles.subscribe((event) => {
       const [before, after] = versionsIn(event).map(userLabelOf);
       if (before === after) return;
-      for (const pod of pods.list()) this.#count(pod);
+      for (const pod of pods.list()) this.#recharge(pod);
       options.onRoleChange(event.object.spec.path);
     });
   }
@@ -59,7 +61,7 @@ export class UserUse {
     if (labels === undefined) this.#labels.delete(key);
     else this.#labels.set(key, labels);
     const { pods } = this.#options.world;
-    for (const pod of workload ? pods.byIndex('jobUid', workload.uid) : []) this.#count(pod);
+    for (const pod of workload ? pods.byIndex('jobUid', workload.uid) : []) this.#recharge(pod);
     return true;
   }
 
@@ -100,9 +102,10 @@ export class UserUse {
     return [ofNamespace, `${ofNamespace}/${user}`];
   }
 
-  #count(pod: Pod, exists = true): void {
+  #recharge(pod: Pod, exists = true): void {
     const { uid } = pod.metadata;
-    const [before, after] = [this.#charges.get(uid), exists ? this.chargeOf(pod) : undefined];
+    const before = this.#charges.get(uid);
+    const after = exists ? this.chargeOf(pod) : undefined;
     if (equalJson(before, after)) return;
     if (before) for (const name of before.accounts) this.accounts.charge(name, before.amounts, -1);
     if (after) for (const name of after.accounts) this.accounts.charge(name, after.amounts, 1);

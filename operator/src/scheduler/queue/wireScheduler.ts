@@ -11,8 +11,9 @@ import { StartTimes } from './startTimes.ts';
 import { WorkloadScheduler, type WorkloadSchedulerOptions } from './workloadScheduler.ts';
 
 interface Options extends Omit<WorkloadSchedulerOptions, 'starts' | 'shareTree' | 'jobUse'> {
-  /** All workloads that preempt, including frameworks. */
+  /** All workloads that can take room from others. Unlike `workloads`, this includes frameworks. */
   readonly takers: WorkloadSchedulerOptions['workloads'];
+  /** Returns the entitlement and the running tasks of each role. */
   readonly books: () => ShareBooks;
   readonly metrics: Metrics;
 }
@@ -29,6 +30,7 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     shareTree: (pool) => allocation.shareTree(pool),
     precedence: {
       ...options,
+      workloads: options.takers,
       roles: () => allocation.roles(),
       offers: () => allocation.offersAndParts(),
       frameworks: () =>

@@ -114,7 +114,7 @@ const newScheduler = (more: Partial<WorkloadSchedulerOptions> = {}): WorkloadSch
     precedence: {
       world: all.world,
       clock,
-      takers: { get: (key) => workloads.get(key) },
+      workloads: { get: (key) => workloads.get(key) },
       roles: () => [],
       books: () => booksOf(new TaskIndex(), [], []),
       frameworks: () => [],

@@ -1,11 +1,12 @@
 /**
- * Mezzo's own framework. It takes turns with the other frameworks, but gets no offers: it answers
- * the allocator immediately. A task takes these steps:
+ * Starts the pending tasks of jobs and guests. To the allocator, this scheduler is one more framework.
+ * It takes turns with the others, but gets no offers: it answers at once. A task takes these steps:
  *
  * 1. The workload's controller calls `sync`, and `PendingQueue` stores the pending tasks.
  * 2. The allocator gives the task's role a turn. `placeTasks` chooses the task, `Matcher` chooses
  *    the agent, and the allocator charges the role.
- * 3. If no agent takes the task, its group sleeps until its obstacle changes (`Lines`).
+ * 3. If no agent takes the task, that is a *miss*. The pending tasks of its group, which are called a
+ *    *line*, then sleep until the cause of the miss may have ended (`Lines`).
  * 4. The launch ends when the Pod is in the cache. If the API server refuses the Pod, the task
  *    stays in the queue and is retried after a back-off.
  *
@@ -61,7 +62,7 @@ import { ServedFirst } from './servedFirst.ts';
 import { StuckTemplates } from './stuckTemplates.ts';
 import { UserUse } from './userUse.ts';
 
-/** How long a task may keep off an agent with scarce devices while a better one is on offer. */
+/** How long a task may pass over free room because a better agent for it is offered to a framework. */
 const OFFER_WAIT_MS = 2_000;
 const PLACEMENT_CHECKS = checksReading('agent', 'otherPods');
 
@@ -72,7 +73,10 @@ export interface WorkloadSchedulerOptions extends AdmissionOptions, JobShareSour
   readonly onUnusable?: ((hold: Hold) => void) | undefined;
   /** Called with the key of each workload that may have changed. */
   readonly onSync?: ((key: string) => void) | undefined;
-  /** Returns the quota that is used and promised, or undefined if no job keeps rollback quota. */
+  /**
+   * Returns the use of quotas, including the *rollback quota* that a job keeps during an update so
+   * that it can roll back. Returns undefined if no job keeps any.
+   */
   readonly kept?: () => QuotaUse | undefined;
   readonly precedence?: PrecedenceSources;
   readonly guarantees?: () => GuaranteeInput | undefined;
@@ -86,6 +90,7 @@ export class WorkloadScheduler implements OwnScheduler {
   readonly preemptingUpdates = new Set<string>();
   /** Knows the pools that `fallbackSeconds` closes. The groups in `waiting()` exclude them. */
   readonly poolWaits: PoolWaits;
+  /** A *backlog* is a set of equal workloads. Only its first few, the *front*, are tried. */
   readonly backlogs: Backlogs;
   readonly blocked: BlockedWorkloads;
   readonly nextInLine: NextInLine;
@@ -95,11 +100,13 @@ export class WorkloadScheduler implements OwnScheduler {
   readonly #stuck: StuckTemplates;
   /** Sends each group once, when its tasks or successors first find no place. */
   readonly misses = new Channel<TaskGroup>();
+  /** The lines that `misses` has sent. */
   readonly #announced = new WeakSet<Line>();
   readonly #options: WorkloadSchedulerOptions;
   readonly #queue: PendingQueue;
   readonly #launches: Launches;
   readonly #admission: AdmissionCheck;
+  /** The keys of the workloads that are in a rollout. */
   readonly #rollingOut = new Set<string>();
 
   constructor(options: WorkloadSchedulerOptions) {
@@ -117,7 +124,9 @@ export class WorkloadScheduler implements OwnScheduler {
       jobShares: () => this.jobShares(),
       backlogKeyOf: (demands) => {
         const key = gatherBacklogKey(options, demands, this.userUse);
-        return key && !this.rejectionOf((demands[0] as Demand).task.group.jobKey) ? key : undefined;
+        if (key === undefined) return undefined;
+        const { jobKey } = (demands[0] as Demand).task.group;
+        return this.rejectionOf(jobKey) ? undefined : key;
       },
       onDue: () => options.loop.trigger(),
     });
@@ -152,12 +161,15 @@ export class WorkloadScheduler implements OwnScheduler {
     if (successor && !this.preemptingUpdates.has(key)) this.misses.send(successor.task.group);
     if (successor) this.preemptingUpdates.add(key);
     else this.preemptingUpdates.delete(key);
-    this.#rollingOut[workload?.rolloutSize?.() ? 'add' : 'delete'](key);
+    if (workload?.rolloutSize?.()) this.#rollingOut.add(key);
+    else this.#rollingOut.delete(key);
     const isRelabelled = this.userUse.sync(key);
-    if (this.#queue.set(key, workload)) starts.want(key, workload?.pending ?? []);
+    const hasOtherTasks = this.#queue.set(key, workload);
+    if (hasOtherTasks) starts.want(key, workload?.pending ?? []);
     else if (isRelabelled) this.#queue.requeue(key);
     const isAwake = this.#queue.lines.of(key).some((line) => this.#queue.lines.awake.has(line));
-    if (this.blocked.set(key, workload) || isAwake) loop.trigger();
+    const wasAwaited = this.blocked.set(key, workload);
+    if (wasAwaited || isAwake) loop.trigger();
   }
 
   /**
@@ -177,7 +189,8 @@ export class WorkloadScheduler implements OwnScheduler {
 
   /** Like `waiting`, but leaves out the tasks behind the front of each backlog. */
   front(others: readonly PendingTask[] = []): readonly PendingTask[] {
-    // A task that was not tried yet may fit in free room, so it must not preempt anything.
+    // A task that was not tried because too many launches are in flight may fit in free room, so it
+    // must not preempt anything.
     const tasks = this.#queue
       .ready(({ group, hasMissed }) => hasMissed || !this.#launches.isCutOff(group))
       .concat(others);
@@ -246,7 +259,11 @@ export class WorkloadScheduler implements OwnScheduler {
     return this.#queue.lines.roles();
   }
 
-  /** Returns the tasks and successors within `role` that need only room and quota on a closed agent. */
+  /**
+   * Returns the groups of the tasks and successors within `role` that could run on an agent if it
+   * were open and had room and quota for them. On the agent of its old task, a successor needs only
+   * the difference.
+   */
   readonly waitingFor: OwnScheduler['waitingFor'] = (agent, role) => {
     const { state } = this.#options.loop;
     const successors = [...this.heldUpdates.values()].flat();
@@ -267,6 +284,7 @@ export class WorkloadScheduler implements OwnScheduler {
     ];
   };
 
+  /** Wakes the lines that the latest changes of the ledger may help. */
   wake(news: LedgerNews): void {
     for (const key of this.poolWaits.review(news.holds)) this.#queue.requeue(key);
     for (const holds of news.holds.values())
@@ -279,11 +297,13 @@ export class WorkloadScheduler implements OwnScheduler {
     return this.#linesToTry(cycle).some(({ group }) => !this.nextInLine.delays(group));
   }
 
+  /** True if one framework may have to get its offers before another. */
   ordersOffers(): boolean {
     const { precedence } = this.#options;
     return precedence !== undefined && exposedFrameworks(precedence).length > 0;
   }
 
+  /** True if the offer must be withheld, because a task that will soon reclaim needs its room. */
   keepsFrom(offer: PlannedOffer): boolean {
     if (this.comingReclaims.on(offer.agent).length === 0 || !isEmpty(offer.fromHold)) return false;
     const precedence = this.#precedence();
@@ -291,9 +311,11 @@ export class WorkloadScheduler implements OwnScheduler {
     return next !== undefined && precedence?.keepsFrom(next, offer.agent, offer.resources) === true;
   }
 
+  /** Places and launches the tasks of one round of turns. Returns false if tasks are left to try. */
   place(round: Round): boolean {
     const { world, clock, loop, guarantees, starts, onUnusable } = this.#options;
-    const [jobShares, precedence] = [this.jobShares(), this.#precedence(round.rooms)];
+    const jobShares = this.jobShares();
+    const precedence = this.#precedence(round.rooms);
     const { capacity } = this.#launches;
     const { lines } = this.#queue;
     const toTry = this.#linesToTry(round.cycle);
@@ -310,7 +332,8 @@ export class WorkloadScheduler implements OwnScheduler {
       blocked: this.blocked,
       jobShares,
       precedence,
-      // A share reclaims no essential task.
+      // A service that lacks an essential task may use the room, because a fair share cannot reclaim
+      // that task.
       isKeptFrom: (group, { agent, resources }) =>
         precedence?.keepsFrom(group, agent.id, resources) === true &&
         (jobShares.lackedBy?.(group) ?? 0) <= 0,
@@ -337,6 +360,7 @@ export class WorkloadScheduler implements OwnScheduler {
   readonly userShares = (): UserShares =>
     this.userUse.shares(() => this.#options.shareTree().total, this.#launches.inFlight.values());
 
+  /** Says which evicted or rolling services get free room before the other preemptible tasks. */
   readonly servedFirst = (): ServedFirst => {
     const { world, workloads, clock, loop } = this.#options;
     const { inFlight } = this.#launches;
@@ -377,16 +401,17 @@ export class WorkloadScheduler implements OwnScheduler {
     const { task } = demand;
     const { world, loop } = this.#options;
     const group = withoutPoolWait(task.group);
-    const own = group === task.group ? demand : { ...demand, task: { ...task, group } };
-    const built = (this.#queue.get(task.group.jobKey) as Workload).buildPod(own);
+    const forAllPools = group === task.group ? demand : { ...demand, task: { ...task, group } };
+    const built = (this.#queue.get(task.group.jobKey) as Workload).buildPod(forAllPools);
     const pod = pinPlaced({ world, allocation: loop.state }, built, placement);
     round.launch(this.#launches.begin(task, placement.agent, pod), placement, (result) => {
       if (result.kind === 'created') this.#noteStarted(taskKey(task), task.group);
       if (result.kind === 'failed') this.#noteFailure(taskKey(task), result.failure);
-      // The task is ready again if its Pod is gone already.
+      // The launch has failed, or its Pod is gone already. So the task is tried again, and so are the
+      // tasks that its Pod may have kept waiting.
       const { lines } = this.#queue;
       if (!isLaunched(this.#options.world, task))
-        lines.wake([...lines.of(task.group.jobKey), ...lines.ruled]);
+        lines.wake([...lines.of(task.group.jobKey), ...lines.blockedByPods]);
     });
   }
 
@@ -430,5 +455,6 @@ export class WorkloadScheduler implements OwnScheduler {
   }
 }
 
+/** True if room is reserved for the role or for an ancestor. */
 const mayUseReservations = ({ loop }: WorkloadSchedulerOptions, role: string): boolean =>
   pathAndAncestors(role).some((path) => loop.state.lastTotals().reserved.has(path));

@@ -3,8 +3,8 @@
 - name: reclaimedTasksBorrowFirst
   bug: a task that was reclaimed takes each freed place before the work that is owed it
   file: scheduler/queue/precedence.ts
-  text: isExposed(takers, roles(), group) === true && this.#known().has(group.role)
-  replacement: 'false'
+  text: '!isExposed(workloads, roles(), starting)'
+  replacement: 'true'
   scenario: swarm
   caughtBy: 'loops: an instance is evicted a third'
 

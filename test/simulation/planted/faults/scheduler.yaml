@@ -93,7 +93,7 @@
 - name: linesIgnoreRoom
   bug: a task that found no place is not tried on an agent that has changed
   file: scheduler/queue/lines.ts
-  text: line.among.add(agent)
+  text: line.agentsToTry.add(agent)
   replacement: void agent
   scenario: wakes
   seed: 12
@@ -109,7 +109,7 @@
 - name: linesIgnoreRules
   bug: a task that a rule about Pods keeps out is not tried when these Pods change
   file: scheduler/queue/lines.ts
-  text: this.ruled.add(line)
+  text: this.blockedByPods.add(line)
   replacement: void line
   scenario: wakes
   seed: 9
