@@ -29,7 +29,7 @@ import type { AllocationState } from '../../offers/allocationState.ts';
 import { type RoleReasons } from '../../offers/decideOfferReasons.ts';
 import { ANSWER_WAIT_MS } from '../../offers/types.ts';
 import type { PendingReport } from '../../placement/decidePendingReport.ts';
-import { hasSearched } from '../frameworks/decideBackOff.ts';
+import { hasGivenUpAnywhere } from '../frameworks/decideBackOff.ts';
 import { countTasks, type FrameworkDemand, requestedLines } from '../frameworks/frameworkDemand.ts';
 import type { FrameworkWorkloads } from '../frameworks/frameworkWorkloads.ts';
 import { SMALLEST_TASK } from '../frameworks/offerUse.ts';
@@ -180,11 +180,11 @@ function* notesOnAssumption(
   const { backOff, lastTask } = historyOf(role);
   if (statedSize === undefined) {
     yield { code: 'TaskSizeUnset', advice: adviseTaskSize(lastTask) };
-    if (hasSearched(backOff)) yield { code: 'GuessLeftUnusedTwice' };
+    if (hasGivenUpAnywhere(backOff)) yield { code: 'GuessLeftUnusedTwice' };
     return;
   }
   if (line) yield { code: 'TaskSizeAssumed', needs: needsOf(line) };
-  else if (hasSearched(backOff)) yield { code: 'TaskSizeLeftUnusedTwice' };
+  else if (hasGivenUpAnywhere(backOff)) yield { code: 'TaskSizeLeftUnusedTwice' };
   else if (hasLeftRoomUnused(subject, role)) yield { code: 'TaskSizeLeftUnused' };
   else yield { code: 'TaskSizeAssumedSoon' };
   if (lastTask === undefined && backOff?.search) yield { code: 'TaskSizeMayBeTooSmall' };

@@ -8,7 +8,7 @@ import {
   afterUnrequestedRoom,
   backOffEndMs,
   decideBackOff,
-  hasSearched,
+  hasGivenUpAnywhere,
   justifies,
   type RoomBackOff,
   type SearchSubject,
@@ -16,7 +16,10 @@ import {
 } from './decideBackOff.ts';
 import type { Need } from './needs.ts';
 
-/** Unused room is remembered for as long as the framework's filter lasts, within these bounds. */
+/**
+ * Unused room is remembered for as long as the framework has refused further offers of it, within
+ * these bounds.
+ */
 const REMEMBER = { minMs: 300_000, maxMs: 3_600_000 };
 /** Maximum number of unused rooms per pool. Those with the most CPU are kept. */
 const MAX_UNUSED = 16;
@@ -26,18 +29,28 @@ interface UnusedRoom {
   readonly untilMs: number;
 }
 
-/** Remembers how a framework has answered its offers in one role. */
+/**
+ * Remembers how a framework has answered its offers in one role, so that Mezzo can guess what it
+ * wants, and evicts no tasks for room that it would decline. It keeps:
+ * - the size of the framework's last task;
+ * - the sizes of the rooms that it has recently left unused, by pool;
+ * - the tasks that it has named in a REQUEST call, but *passed over* when an offer had room for them;
+ * - the back-off after unused room, and the `search` of the pools that follows it
+ *   (`decideBackOff.ts`).
+ */
 export class AnswerHistory {
-  /** Its last task that is not revocable. */
+  /** The size of the framework's last task that is not revocable. */
   lastTask: Resources | undefined;
-  /** The last task that the status of the Framework has for a new leader. */
+  /** The value of `lastTask` that the Framework's status has stored for a new leader. */
   storedTask: Resources | undefined;
   launchedAtMs = Number.NEGATIVE_INFINITY;
+  /** True once the framework has launched a revocable task. */
   hasBorrowed = false;
   backOff: RoomBackOff | undefined;
   /**
-   * The pools in which its offers must not be cut, each with the room of which it has only got a part,
-   * and of which its task may need all. A launch ends that, and so does an unused offer of that size.
+   * Mezzo may *cut* an offer to the size of one task. If the framework cannot use the cut offer, its
+   * task may need the whole room. This map then has that room, by pool, and offers there are not cut.
+   * An entry ends with a launch, or with an unused offer of the whole size.
    */
   readonly neededWhole = new Map<string, Resources>();
   readonly #role: RolePath;
@@ -47,7 +60,7 @@ export class AnswerHistory {
   /** For each requested need, until when it counts as passed over. */
   #passedOver = new WeakMap<Need, number>();
   #revivedAtMs = 0;
-  /** The room that it asked for and left unused, if that is the cause of the back-off. */
+  /** The room that the framework requested and left unused, if that is the cause of the back-off. */
   #wasted: Resources | undefined;
 
   constructor(role: RolePath, clock: Clock) {
@@ -61,21 +74,28 @@ export class AnswerHistory {
     return this.#clock.nowMs() < endMs ? endMs : undefined;
   }
 
-  /** If room is held, the answer to its offer will show the new work, so a search goes on. */
+  /**
+   * The call REVIVE says that the framework has work again, so Mezzo no longer gives up. But if room
+   * is held for it, the search goes on: the answer to that offer will show whether it has work.
+   */
   noteRevive(hasHeldRoom: boolean): void {
     this.#revivedAtMs = this.#clock.nowMs();
     this.forgetUnused();
-    if (hasSearched(this.backOff) && !hasHeldRoom)
+    if (hasGivenUpAnywhere(this.backOff) && !hasHeldRoom)
       this.backOff = afterSignOfWork(this.backOff, this.#clock.nowMs());
   }
 
-  /** The framework has left the room unused for lack of work, and will call REVIVE when it has some. */
+  /**
+   * The call SUPPRESS says that the framework has no work. That explains the unused room, so the
+   * search ends.
+   */
   noteSuppressed(): void {
     if (this.backOff?.search === undefined) return;
     const { search: _, ...backOff } = this.backOff;
     this.backOff = backOff;
   }
 
+  /** Drops the back-off if its search was for another framework id or task size. */
   forgetSearchUnlessOf(subject: SearchSubject): void {
     if (this.backOff?.search === undefined) return;
     const { unused: _, ...searched } = this.backOff.search;
@@ -92,13 +112,18 @@ export class AnswerHistory {
     if (need !== undefined) this.#passedOver.delete(need);
     if (!isEmpty(revocable)) this.hasBorrowed = true;
     if (!isEmpty(revocable) || isEmpty(resources)) return;
-    [this.lastTask, this.launchedAtMs] = [resources, this.#clock.nowMs()];
+    this.lastTask = resources;
+    this.launchedAtMs = this.#clock.nowMs();
     this.#unused.set(
       pool,
       this.unusedIn(pool).filter((room) => !fits(resources, room.resources)),
     );
   }
 
+  /**
+   * Remembers room that the framework has `left`. A room that is no smaller and lasts as long
+   * replaces another.
+   */
   noteUnused(pool: string, left: Resources, refuseMs: number): void {
     const untilMs =
       this.#clock.nowMs() + Math.min(Math.max(refuseMs, REMEMBER.minMs), REMEMBER.maxMs);
@@ -136,9 +161,10 @@ export class AnswerHistory {
    */
   noteNewPod(size: Resources, isInHeldRoom: boolean): void {
     if (this.backOff === undefined || (this.#wasted && !justifies(size, this.#wasted))) return;
-    // A retry has paid off, so the earlier attempts count no more.
-    const isVindicated = isInHeldRoom && (hasSearched(this.backOff) || this.#wasted !== undefined);
-    this.backOff = isVindicated ? undefined : afterSignOfWork(this.backOff, this.#clock.nowMs());
+    // The framework has used the room of a further attempt, so the earlier attempts count no more.
+    const hasPaidOff =
+      isInHeldRoom && (hasGivenUpAnywhere(this.backOff) || this.#wasted !== undefined);
+    this.backOff = hasPaidOff ? undefined : afterSignOfWork(this.backOff, this.#clock.nowMs());
   }
 
   /**
@@ -153,6 +179,7 @@ export class AnswerHistory {
     this.#wasted = this.backOff && held;
   }
 
+  /** Notes that the framework has left room unused for which it had sent no REQUEST. */
   noteUnrequested(room: Pick<UnrequestedRoom, 'subject' | 'pool' | 'offered'>): void {
     if (this.pausedUntilMs !== undefined) return;
     const unused = { ...room, role: this.#role, nowMs: this.#clock.nowMs() };

@@ -4,8 +4,8 @@ import {
   afterUnrequestedRoom,
   backOffEndMs,
   decideBackOff,
+  hasGivenUpAnywhere,
   hasGivenUpIn,
-  hasSearched,
   type RoomBackOff,
   type SearchSubject,
 } from './decideBackOff.ts';
@@ -45,7 +45,7 @@ test('without a REQUEST, one back-off is followed by one attempt in each pool', 
   const stateOf = (backOff: RoomBackOff | undefined) => [
     backOff?.attempts,
     backOffEndMs(backOff),
-    hasSearched(backOff),
+    hasGivenUpAnywhere(backOff),
     hasGivenUpIn(backOff, 'a'),
     hasGivenUpIn(backOff, 'b'),
   ];

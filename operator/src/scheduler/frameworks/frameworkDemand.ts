@@ -43,8 +43,15 @@ import { type HeldOn, type WaitingLine, type WaitingTask, WaitingTasks } from '.
 export const REQUEST_MS = 600_000;
 
 /**
- * Turns the calls of one framework into pending tasks: the entries of its last REQUEST, minus its
- * launches since then. Without a REQUEST, `gatherAssumed` says what it may be waiting for.
+ * Turns the calls of one framework into pending tasks, so that passes can make room for it.
+ *
+ * 1. `#tasks` has what it waits for: the entries of its last REQUEST call, minus its launches since
+ *    then. Without a REQUEST, Mezzo *assumes* tasks (`gatherAssumed`).
+ * 2. Tasks with an equal *need* (role, size and template) form a *line*, which has one task group.
+ * 3. `pending` has those tasks of the lines for which room may be made now. While the framework is
+ *    disconnected or in a back-off, these are only the tasks that have held room already.
+ *
+ * Each change ends in `#publish`, which repeats steps 2 and 3.
  */
 export class FrameworkDemand {
   readonly held: HeldOffers;
@@ -55,10 +62,13 @@ export class FrameworkDemand {
   readonly #tasks: WaitingTasks;
   readonly #claims: TemplateClaims;
   readonly #histories = new Map<RolePath, AnswerHistory>();
-  /** The member is the last one that was connected. */
+  /** The Framework object, and the allocator's view of it (`member`) from when it was last connected. */
   #subscriber: Subscriber;
   #isConnected = false;
-  /** True from a subscription until it wants offers. It may reconcile first, so its holds stay. */
+  /**
+   * True from a subscription until the framework asks for offers. It counts as disconnected until
+   * then, so that it keeps its holds while it first reconciles its tasks with all roles suppressed.
+   */
   #isResuming = true;
   #connectedAtMs: number;
   #tier: FrameworkTier | undefined;
@@ -68,6 +78,7 @@ export class FrameworkDemand {
   #lines = new Map<Need, WaitingLine>();
   /** Since when each need has waited. It outlives the line, because a launch may be refused. */
   readonly #sinceMs = new WeakMap<Need, number>();
+  /** All that the task groups of the lines were built from, apart from their needs. */
   #groupInputs: readonly unknown[] = [];
   /** The tasks for which room is made. The list stays the same array until it changes. */
   pending: readonly Demand[] = [];
@@ -139,18 +150,21 @@ export class FrameworkDemand {
 
   noteAnswer(answer: OfferAnswer): void {
     const [offer] = answer.offers;
-    const [before, heldOn] = [this.#tasks.all, lazy(() => this.#heldOn())];
+    const before = this.#tasks.all;
+    const heldOn = lazy(() => this.#heldOn());
     this.held.noteAnswer(answer, this.offers.poolOf(offer), (instance) => heldOn()(instance));
     this.offers.noteAnswer(answer);
     if (this.#tasks.all === before) return;
-    // Mezzo may have given up, and a pass that is running must not make the room again.
+    // After a declined offer Mezzo may have given up. Refresh now, or a running pass would make the
+    // room again.
     if (answer.launches.length === 0) this.refresh(this.#subscriber.object);
     else this.#publish();
   }
 
   /**
-   * Holds the room of a task that ends while the framework reconnects, for an equal waiting task.
-   * Others would take that room out of turn, and be reclaimed. A new leader assumes that one waits.
+   * Holds the room of a task that ends while the framework reconnects, for an equal waiting task, its
+   * *heir*. Other roles would otherwise take that room out of turn, and be reclaimed later. A new
+   * leader does not know the waiting tasks yet, and assumes an heir.
    */
   keepRoomOf({ agent, role, resources, framework }: TaskView): void {
     const { object, member } = this.#subscriber;
@@ -177,7 +191,10 @@ export class FrameworkDemand {
       instance: heir.instance,
       framework,
     };
-    this.#publish(() => (instance) => (instance === heir.instance ? agent : heldOn(instance)));
+    // The heir must be pending before its hold exists, so publish it as if it had the hold.
+    const heldOnWithHeir: HeldOn = (instance) =>
+      instance === heir.instance ? agent : heldOn(instance);
+    this.#publish(() => heldOnWithHeir);
     this.#sources
       .holds()
       .comingRoom.add({ ...holder, purpose: PURPOSES.comingRoom, agent, resources, victims: [] });
@@ -187,16 +204,20 @@ export class FrameworkDemand {
   refresh(object: FrameworkObject): void {
     const { allocation, clock } = this.#sources;
     const connected = allocation().member(subscriberId(object));
-    for (const role of connected?.roles ?? []) this.#recallTasks(role);
+    for (const role of connected?.roles ?? []) this.#inferLastTask(role);
     for (const role of connected?.suppressedRoles ?? []) this.historyOf(role).noteSuppressed();
     for (const history of this.#histories.values())
       history.forgetSearchUnlessOf(searchSubjectOf(object));
-    this.#isResuming &&=
-      connected?.roles.every((role) => connected.suppressedRoles.includes(role)) ?? true;
+    if (
+      this.#isResuming &&
+      connected?.roles.some((role) => !connected.suppressedRoles.includes(role))
+    )
+      this.#isResuming = false;
     const member = this.#isResuming ? undefined : connected;
     this.#subscriber = { object, member: member ?? this.#subscriber.member };
     this.#isConnected = member !== undefined;
     if (this.#isConnected) this.#connectedAtMs = clock.nowMs();
+    // Room that was made for another tier is given up: new numbers end the holds.
     if (this.#tier !== frameworkTierOf(object)) this.#tasks.renumber(() => true);
     this.#tier = frameworkTierOf(object);
     if (member !== undefined) {
@@ -211,7 +232,7 @@ export class FrameworkDemand {
     this.#publish();
   }
 
-  /** False for a task that the framework has recently passed over. */
+  /** False if the framework has recently declined an offer in which the group's task fitted. */
   isLikelyToStart(group: TaskGroup): boolean {
     const need = this.lines.find((line) => line.group === group)?.need;
     return need !== undefined && !this.historyOf(need.role).isPassedOver(need);
@@ -242,7 +263,8 @@ export class FrameworkDemand {
   }
 
   #readRoles({ roles, suppressedRoles }: AllocatorFramework): void {
-    const [former, suppressed] = [this.#wantedRoles, new Set(suppressedRoles)];
+    const former = this.#wantedRoles;
+    const suppressed = new Set(suppressedRoles);
     const nowMs = this.#sources.clock.nowMs();
     this.#wantedRoles = new Map(
       roles
@@ -253,24 +275,28 @@ export class FrameworkDemand {
       if (!suppressed.has(role) && !this.#wantedRoles.has(role)) this.#histories.delete(role);
   }
 
+  /**
+   * Assumes as many tasks in each role as may preempt at a time. Tasks with held room stay if they
+   * fit in it.
+   */
   #assume(member: AllocatorFramework): void {
     const heldOn = this.#heldOn();
     const held = this.#tasks.all.filter(({ instance }) => heldOn(instance) !== undefined);
     const isPaused = this.#sources.clock.nowMs() < this.held.assumesFromMs;
     const needs = [...this.#wantedRoles.keys()].flatMap((role) => {
-      const own = held.flatMap(
-        ({ need }) => (need.role === role && restated(need, this.statedSize)) || [],
+      const withRoom = held.flatMap(({ need }) =>
+        need.role === role ? (restated(need, this.statedSize) ?? []) : [],
       );
       const client = { member, role, history: this.historyOf(role), stated: this.statedSize };
       const need = isPaused ? undefined : gatherAssumed(this.#sources, client);
-      const length = this.held.maxOpen - own.length;
-      return need ? own.concat(Array.from({ length }, () => need)) : own;
+      const length = this.held.maxOpen - withRoom.length;
+      return need ? withRoom.concat(Array.from({ length }, () => need)) : withRoom;
     });
     this.#tasks.replace(needs, heldOn);
   }
 
   /** A new leader has seen no launch, so it takes the mean of the running tasks for the last one. */
-  #recallTasks(role: RolePath): void {
+  #inferLastTask(role: RolePath): void {
     const history = this.historyOf(role);
     if (history.lastTask !== undefined) return;
     const { tasks, allocated, revocable } = this.#runningIn(role);
@@ -290,14 +316,20 @@ export class FrameworkDemand {
     return this.#subscriber.object.status?.completed === true || awayMs > PATIENCE_MS;
   }
 
+  /**
+   * Builds the lines and `pending` anew. Unchanged groups and tasks keep their objects, which are
+   * cache keys.
+   */
   #publish(heldOn = lazy(() => this.#heldOn())): void {
     const { world, clock } = this.#sources;
     const { object, member } = this.#subscriber;
     const { added } = this.held;
     const claims = object.spec.templates?.map(({ name }) => this.#claims.rulesOf(name));
     const inputs = [object.metadata.generation, member, added, claims, world.budgets.list()];
-    const [former, isSame] = [this.#lines, equalJson(inputs, this.#groupInputs)];
-    [this.#lines, this.#groupInputs] = [new Map(), inputs];
+    const former = this.#lines;
+    const isSame = equalJson(inputs, this.#groupInputs);
+    this.#lines = new Map();
+    this.#groupInputs = inputs;
     for (const [need, tasks] of Map.groupBy(this.#tasks.all, (task) => task.need)) {
       if (member !== undefined && !this.#wantedRoles.has(need.role)) {
         this.#sinceMs.delete(need);
@@ -311,13 +343,13 @@ export class FrameworkDemand {
               added,
               claims: this.#claims.rulesOf(templateOf(object, need)),
             });
+      // An assumed task has waited for as long as the framework has wanted offers in its role.
       const wantedMs = need.source === 'requested' ? undefined : this.#wantedRoles.get(need.role);
       const sinceMs = wantedMs ?? entryOf(this.#sinceMs, need, () => clock.nowMs());
       this.#lines.set(need, { need, group, tasks, sinceMs });
     }
-    const pending = [...(this.#isGone() ? [] : this.#lines.values())].flatMap((line) =>
-      this.#demandsOf(line, heldOn),
-    );
+    const lines = this.#isGone() ? [] : [...this.#lines.values()];
+    const pending = lines.flatMap((line) => this.#demandsOf(line, heldOn));
     if (isSameList(pending, this.pending)) return;
     this.held.noteWithdrawn(pending);
     this.pending = pending;
@@ -337,7 +369,8 @@ export class FrameworkDemand {
     return tasks
       .filter(({ instance }) => getsRoom || heldOn()(instance) !== undefined)
       .map((waiting) => {
-        const [known, { instance }] = [demands.get(waiting), waiting];
+        const known = demandByTask.get(waiting);
+        const { instance } = waiting;
         if (known?.task.group === group && known.task.sinceMs === sinceMs) return known;
         const task = {
           group,
@@ -348,7 +381,7 @@ export class FrameworkDemand {
           sinceMs,
         };
         const demand = { task, notBeforeMs: undefined, templateHash: '' };
-        demands.set(waiting, demand);
+        demandByTask.set(waiting, demand);
         return demand;
       });
   }
@@ -370,4 +403,4 @@ export const requestedLines = (demand: FrameworkDemand | undefined): readonly Wa
 export const countTasks = (lines: readonly WaitingLine[]): number =>
   lines.reduce((sum, { tasks }) => sum + tasks.length, 0);
 
-const demands = new WeakMap<WaitingTask, Demand>();
+const demandByTask = new WeakMap<WaitingTask, Demand>();

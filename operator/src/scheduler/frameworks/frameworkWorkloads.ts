@@ -44,6 +44,7 @@ type Options = FrameworkSources &
   Pick<SchedulerTools, 'kube' | 'recorder'> & { readonly trigger: () => void };
 
 const MAX_REQUESTED = 1_000;
+/** The pending tasks of a framework that has no `FrameworkDemand`, as in a process that does not lead. */
 const NOT_KNOWN: readonly Demand[] = [];
 
 const isPreempting = (object: FrameworkObject): boolean => storedPreemptions(object).some(isOpen);
@@ -57,10 +58,18 @@ const byId = memoize(
 /**
  * Presents external frameworks as workloads. Passes then make room for their waiting tasks as for
  * those of jobs. The scheduler launches none of them: held room ends in an offer.
+ *
+ * This class passes the calls of each framework to its `FrameworkDemand`, which knows its waiting
+ * tasks. It builds the `Workload` from that and from the Framework object, and stores in the object's
+ * status what a new leader needs.
  */
 export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   readonly kinds = [FRAMEWORKS.kind];
   readonly version = 0;
+  /**
+   * The roles in which a *silent* framework wants offers: one that has not said what size its tasks
+   * have.
+   */
   silentRoles: readonly RolePath[] = [];
   readonly #options: Options;
   /** Only a leader has entries. */
@@ -68,14 +77,17 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   readonly demands: ReadonlyMap<FrameworkId, FrameworkDemand> = this.#demands;
   /** Sends the role of each task that a REQUEST has added. */
   readonly requested = new Channel();
-  readonly #views = new WeakMap<FrameworkObject, Workload>();
-  /** The frameworks of which a task has finished by itself. */
-  readonly #finishing = new Set<FrameworkId>();
+  readonly #workloadByObject = new WeakMap<FrameworkObject, Workload>();
+  /** The frameworks of which a task has finished by itself. Their other tasks are expected to end too. */
+  readonly #finishesTasks = new Set<FrameworkId>();
   /** The latest tasks that each framework has lost. Its status has no field for them. */
   readonly #preempted = new Map<FrameworkId, Workload['records']['preempted']>();
-  /** The frameworks of the former leader, and until when this one waits to learn their demand. */
+  /**
+   * The frameworks of the former leader whose demand is not known yet, and until when this leader
+   * waits.
+   */
   readonly #awaitedUntilMs = new Map<FrameworkId, number>();
-  /** The frameworks of the former leader, and by when they return. Unlike above, an entry stays. */
+  /** The time by which each framework of the former leader should be back. Its entries never change. */
   #returnsByMs: ReadonlyMap<FrameworkId, number> = new Map();
 
   constructor(options: Options) {
@@ -83,43 +95,47 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
     options.world.pods.track((_before, pod) => {
       if (pod?.status?.phase !== 'Succeeded' || !isOfFramework(pod)) return;
       const task = taskViewOf(pod);
-      if (!isLeaving(task)) this.#finishing.add(task.framework);
+      if (!isLeaving(task)) this.#finishesTasks.add(task.framework);
     });
     options.world.frameworks.track((before, after) => {
       if (before === undefined || subscriberId(before) === (after && subscriberId(after))) return;
       this.#demands.delete(subscriberId(before));
-      this.#finishing.delete(subscriberId(before));
+      this.#finishesTasks.delete(subscriberId(before));
       this.#preempted.delete(subscriberId(before));
     });
   }
 
-  /** A new leader calls this method before it places anything. */
+  /**
+   * Takes over the frameworks of the former leader. From then on, it also keeps the room of a task
+   * that ends while its framework reconnects. A new leader calls this method before it places
+   * anything.
+   */
   inherit(): void {
     const { world, clock, allocation } = this.#options;
     for (const [id, { status }] of byId(world.frameworks.list())) {
-      if (status?.reclaim?.finishesTasks) this.#finishing.add(id);
+      if (status?.reclaim?.finishesTasks) this.#finishesTasks.add(id);
       const seenMs = status?.connected ? clock.nowMs() : timeOf(status?.disconnectedAt);
       if (seenMs !== undefined && !status?.completed)
         this.#awaitedUntilMs.set(id, Math.min(seenMs, clock.nowMs()) + PATIENCE_MS);
     }
     this.#returnsByMs = new Map(this.#awaitedUntilMs);
-    const noteEnd = (pod: Pod): void => {
+    const keepRoomIfJustEnded = (pod: Pod): void => {
       if (!isOfFramework(pod) || !hasEnded(pod) || !hasReclaim(allocation().roles())) return;
       const task = taskViewOf(pod);
-      // The Pod is held until the framework has acknowledged its end.
-      const isNews = task.held && clock.nowMs() - (task.terminalAtMs ?? 0) < PATIENCE_MS;
-      if (isNews && !isLeaving(task) && task.tier !== 'revocable')
-        this.#open(task.framework)?.keepRoomOf(task);
+      // A finalizer keeps the Pod (`held`) until the framework has acknowledged its end.
+      const isUnacknowledged = task.held && clock.nowMs() - (task.terminalAtMs ?? 0) < PATIENCE_MS;
+      if (isUnacknowledged && !isLeaving(task) && task.tier !== 'revocable')
+        this.#demandOf(task.framework)?.keepRoomOf(task);
     };
-    for (const pod of world.frameworks.size > 0 ? world.pods.list() : []) noteEnd(pod);
+    for (const pod of world.frameworks.size > 0 ? world.pods.list() : []) keepRoomIfJustEnded(pod);
     world.pods.subscribeToChanges((event) => {
-      if (event.kind === 'modified' && !hasEnded(event.previous)) noteEnd(event.object);
+      if (event.kind === 'modified' && !hasEnded(event.previous)) keepRoomIfJustEnded(event.object);
     });
   }
 
   /**
    * True while a new leader cannot know what its frameworks wait for. One that has not subscribed
-   * again seems to want nothing, and one that has not yet suppressed seems to want a task.
+   * again seems to want nothing. An idle one that has not yet called SUPPRESS seems to want a task.
    */
   awaitsDemand(): boolean {
     for (const [id, untilMs] of this.#awaitedUntilMs) {
@@ -151,7 +167,7 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   /** Brings the waiting tasks of all frameworks up to date. */
   refresh(): void {
     const { world, clock, trigger } = this.#options;
-    for (const [id, object] of byId(world.frameworks.list())) this.#open(id)?.refresh(object);
+    for (const [id, object] of byId(world.frameworks.list())) this.#demandOf(id)?.refresh(object);
     const silent = [...this.#demands.values()].filter(({ isSilent }) => isSilent);
     const roles = [...new Set(silent.flatMap((each) => each.rolesWantedSince(clock.nowMs())))];
     if (isSameList(roles, this.silentRoles)) return;
@@ -171,7 +187,7 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
       const isReclaimOn = hasReclaim(allocation().roles());
       const sizes = demand.isSilent && isReclaimOn ? demand.unstoredSizes : new Map();
       const { backOffs } = demand;
-      const finishesTasks = this.#finishing.has(id);
+      const finishesTasks = this.#finishesTasks.has(id);
       const isStored =
         sizes.size === 0 &&
         isSameList(backOffs, demand.storedBackOffs) &&
@@ -194,42 +210,43 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
 
   /** Handles a REQUEST call. The call has no response, so an event reports an invalid entry. */
   request(id: FrameworkId, tasks: readonly RequestedTask[]): void {
-    const [object, member] = [this.#objectOf(id), this.#options.allocation().member(id)];
+    const object = this.#objectOf(id);
+    const member = this.#options.allocation().member(id);
     if (object === undefined || member === undefined) return;
     const entries = tasks
       .slice(0, MAX_REQUESTED)
       .map((task) => readRequested(task, object, member));
     const needs = entries.flatMap((entry) => (entry.ok ? entry.value : []));
-    const fault = entries.find((entry) => !entry.ok);
-    const demand = this.#open(id);
+    const invalid = entries.find((entry) => !entry.ok);
+    const demand = this.#demandOf(id);
     const known = new Set(demand?.pending.map(({ task }) => task.instance));
     demand?.request(object, needs);
     for (const { task } of demand?.pending ?? [])
       if (!known.has(task.instance)) this.requested.send(task.group.role);
-    if (fault !== undefined)
+    if (invalid !== undefined)
       this.#options.recorder.event(
         object,
         'Warning',
         'RequestIgnored',
-        `an entry of the REQUEST is ignored, because ${fault.refusal}`,
+        `an entry of the REQUEST is ignored, because ${invalid.refusal}`,
       );
   }
 
   onSubscribe(id: FrameworkId): void {
     this.#demands.get(id)?.noteSubscription();
     // Its first offers come before the next pass, and are judged by its demand too.
-    this.#open(id);
+    this.#demandOf(id);
     const untilMs = this.#awaitedUntilMs.get(id);
     if (untilMs !== undefined)
       this.#awaitedUntilMs.set(id, Math.min(untilMs, this.#options.clock.nowMs() + SUPPRESS_MS));
   }
 
   onRevive(id: FrameworkId, roles: Iterable<RolePath>): void {
-    for (const role of roles) this.#open(id)?.noteRevive(role);
+    for (const role of roles) this.#demandOf(id)?.noteRevive(role);
   }
 
   onAnswer(answer: OfferAnswer): void {
-    this.#open(answer.offers[0].framework)?.noteAnswer(answer);
+    this.#demandOf(answer.offers[0].framework)?.noteAnswer(answer);
   }
 
   /** Returns the roles in which a budget could keep the framework's tasks from being reclaimed. */
@@ -243,7 +260,11 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
     return byId(this.#options.world.frameworks.list()).get(id);
   }
 
-  #open(id: FrameworkId): FrameworkDemand | undefined {
+  /**
+   * Returns the framework's demand, and creates it if necessary. The id is empty until a framework
+   * has subscribed.
+   */
+  #demandOf(id: FrameworkId): FrameworkDemand | undefined {
     const object = this.#demands.has(id) ? undefined : this.#objectOf(id);
     if (object !== undefined && id !== '')
       this.#demands.set(id, new FrameworkDemand(this.#options, object));
@@ -251,19 +272,22 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   }
 
   readonly #workloadOf = (object: FrameworkObject): Workload => {
-    const [known, id] = [this.#views.get(object), subscriberId(object)];
+    const known = this.#workloadByObject.get(object);
+    const id = subscriberId(object);
     const demand = this.#demands.get(id);
     const isCurrent =
       known?.pending === (demand?.pending ?? NOT_KNOWN) &&
-      (known.deadlineMs !== undefined) === this.#finishing.has(id);
+      (known.deadlineMs !== undefined) === this.#finishesTasks.has(id);
     if (isCurrent) return known;
     const workload = this.#describe(object, demand);
-    this.#views.set(object, workload);
+    this.#workloadByObject.set(object, workload);
     return workload;
   };
 
   #describe(object: FrameworkObject, demand: FrameworkDemand | undefined): Workload {
-    const [key, id, { status = {} }] = [frameworkKey(object), subscriberId(object), object];
+    const key = frameworkKey(object);
+    const id = subscriberId(object);
+    const { status = {} } = object;
     const pending = demand?.pending ?? NOT_KNOWN;
     const roles = lazy(() => new Map(pending.map(({ task }) => [task.instance, task.group.role])));
     const role = pending[0]?.task.group.role ?? rolePath(status.reclaim?.role ?? '*');
@@ -285,7 +309,8 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
       },
       tier: frameworkTierOf(object),
       priority: 0,
-      deadlineMs: this.#finishing.has(id) ? () => Number.POSITIVE_INFINITY : undefined,
+      // The tasks end by themselves, but at no known time.
+      deadlineMs: this.#finishesTasks.has(id) ? () => Number.POSITIVE_INFINITY : undefined,
       pending,
       isPendingKnown: demand !== undefined || id === '',
       buildPod() {
@@ -301,7 +326,8 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
       saveRecords: async (records) => {
         if (records.preempted !== undefined) {
           this.#preempted.set(id, records.preempted);
-          return void this.#views.delete(object);
+          this.#workloadByObject.delete(object);
+          return;
         }
         const backOffs = demand?.backOffs ?? status.reclaim?.backOffs ?? [];
         const reclaim = reclaimStatus(object, records, { roleOf, backOffs });

@@ -29,15 +29,16 @@ interface Client {
 }
 
 /**
- * Returns the task that a framework without a REQUEST may be waiting for: one of its `spec.taskSize`,
- * or else one like its last task. It waits in the pools in which it has not left such room unused.
+ * Guesses the task that a framework waits for if it has not named any in the call REQUEST, so that
+ * Mezzo can make room for it. The task has the size `spec.taskSize`, or else that of the framework's
+ * last task. It waits only in the pools in which the framework has not left such room unused.
  */
 export function gatherAssumed(
   { allocation }: FrameworkSources,
   { member, role, history, stated }: Client,
 ): Need | undefined {
   const size = stated ?? history.lastTask;
-  // It could never use the room, nor the node that its task would bring.
+  // Without the GPU capability, the framework would never be offered the room for a GPU task.
   if (size === undefined || (size['gpus'] && !member.capabilities.gpu)) return undefined;
   const totals = allocation().lastTotals();
   const all = [...(totals.pools?.keys() ?? [DEFAULT_POOL.name])];
@@ -45,7 +46,8 @@ export function gatherAssumed(
     (pool) =>
       !hasGivenUpIn(history.backOff, pool) &&
       !history.hasLeftUnused(pool, size) &&
-      // A stated task may bring the node on which it fits.
+      // A task of a stated size need not fit in the pool yet, because an autoscaler may add a node
+      // for it.
       (stated !== undefined || fits(size, totalsIn(totals, pool).total)),
   );
   if (pools.length === 0) return undefined;

@@ -23,11 +23,14 @@ import { type HeldOn, type WaitingTask, WaitingTasks } from './waitingTasks.ts';
 
 /** How long held room waits for a framework that is disconnected, or that does not answer. */
 export const PATIENCE_MS = 60_000;
-/** A framework has this long to call SUPPRESS, after a launch in the room of victims or a change of leader. */
+/**
+ * A framework has this long to say that it has no more work (the call SUPPRESS), after a launch in
+ * the room of victims or after a change of leader.
+ */
 export const SUPPRESS_MS = 5_000;
 /** A series of launches ends after a pause of this length. */
 const SERIES_MS = 600_000;
-/** Without a REQUEST the last victims may be needless, so a launch counts only this much. */
+/** Nobody knows which assumed task is the last, so the launch of one counts only this much in a series. */
 const ASSUMED_GROWTH = 1 / 4;
 const NO_SERIES = { launches: 0, untilMs: 0 };
 
@@ -36,21 +39,30 @@ const byFramework = memoize((holds: readonly Hold[]) =>
 );
 
 /**
- * Follows the room that is held for one framework, until its answer ends each hold.
+ * Follows the room that is held for one framework, until its answer to the offer of that room ends
+ * each hold.
  *
- * Mezzo cannot make a framework launch, so it preempts for one task first. Each launch allows one
- * more preemption at a time. Unused room ends that series, and starts a back-off.
+ * Mezzo cannot make a framework launch, so it preempts for one task first. Launches then build trust:
+ * each one in a *series* allows one more preemption at a time (`maxOpen`). Unused room ends the
+ * series, and starts a back-off (`AnswerHistory`).
+ *
+ * A task is *requested* if the framework has named it in the call REQUEST. Otherwise Mezzo has
+ * *assumed* it.
  */
 export class HeldOffers {
+  /**
+   * What became of the held room of each instance. The preemption controller ends its record
+   * accordingly.
+   */
   readonly outcomes = new BoundedMap<number, OfferOutcome>(2 * MAX_OPEN);
-  /** What admission added to the last Pod. */
+  /** The resources that admission added to the last Pod, such as those of a sidecar. */
   added = NO_RESOURCES;
   /** Until this time no further task is assumed. */
   assumesFromMs = 0;
   readonly #sources: FrameworkSources;
   readonly #owner: Owner;
   #series = NO_SERIES;
-  /** How often in a row it has stopped waiting after victims were evicted. */
+  /** How often in a row the framework has stopped waiting for a task after victims were evicted for it. */
   #withdrawals = 0;
   /** Since when the room of each instance has been usable. */
   #usableSinceMs = new Map<number, number>();
@@ -62,7 +74,7 @@ export class HeldOffers {
 
   /** The number of preemptions that the framework may have at a time. */
   get maxOpen(): number {
-    return Math.min(MAX_OPEN, 1 + Math.floor(this.#launches()));
+    return Math.min(MAX_OPEN, 1 + Math.floor(this.#launchesInSeries()));
   }
 
   list(): readonly Hold[] {
@@ -71,7 +83,8 @@ export class HeldOffers {
 
   /** Ends the holds that have waited too long for an answer. */
   expire(): void {
-    const [former, nowMs] = [this.#usableSinceMs, this.#sources.clock.nowMs()];
+    const former = this.#usableSinceMs;
+    const nowMs = this.#sources.clock.nowMs();
     this.#usableSinceMs = new Map();
     for (const hold of this.list().filter(isUsable)) {
       const sinceMs = former.get(hold.instance) ?? nowMs;
@@ -80,7 +93,11 @@ export class HeldOffers {
     }
   }
 
-  /** Call this before the pending tasks change. Like a job, a framework may cancel a few in vain. */
+  /**
+   * Call this with the new pending tasks, before they replace the old ones. If a task is gone for
+   * which evictions have begun, the series ends. The `FREE_ATTEMPTS`th time in a row, a back-off
+   * begins too.
+   */
   noteWithdrawn(pending: readonly Demand[]): void {
     const hold = this.list().find(
       ({ purpose, instance }) =>
@@ -90,7 +107,8 @@ export class HeldOffers {
     );
     if (hold === undefined) return;
     this.#series = NO_SERIES;
-    if (++this.#withdrawals >= FREE_ATTEMPTS)
+    this.#withdrawals += 1;
+    if (this.#withdrawals >= FREE_ATTEMPTS)
       this.#owner.historyOf(hold.role).noteEndOfHold(hold.resources, NO_RESOURCES);
   }
 
@@ -106,13 +124,13 @@ export class HeldOffers {
       const hold = task && offered.get(task.instance);
       if (hold) offered.delete(hold.instance);
       const isHeld = Boolean(task && heldOn(task.instance));
-      void this.#follow(launch, { task, hold, agent, role, used, isHeld });
+      void this.#followLaunch(launch, { task, hold, agent, role, used, isHeld });
     }
     // A framework may launch one task per offer. The room that it has left is offered again.
     let rest = launches.length === 0 ? NO_RESOURCES : left;
     for (const hold of offered.values())
       if (fits(hold.resources, rest)) rest = subtract(rest, hold.resources);
-      else if (this.#owner.hasRequested()) this.#end(hold, used);
+      else if (this.#owner.hasRequested()) this.#endRequested(hold, used);
       else if (launches.length > 0) this.#release(hold, used);
       else this.#endUnused(hold, resourcesOf(offers));
   }
@@ -131,22 +149,28 @@ export class HeldOffers {
     return found;
   }
 
-  /** Held room in which no Pod could be created counts as unused. */
-  async #follow(
+  /**
+   * Waits until the Pod of a launch is created or refused, and then ends the hold and extends the
+   * series. Held room in which no Pod could be created counts as unused.
+   */
+  async #followLaunch(
     launch: AcceptedLaunch,
     { task, hold, agent, role, used, isHeld }: Launched,
   ): Promise<void> {
-    const [{ clock }, { version }] = [this.#sources, this.#owner.tasks];
+    const { clock } = this.#sources;
+    const { version } = this.#owner.tasks;
     const hadVictims = hold?.purpose.evictions !== undefined;
     if (task && isHeld) this.outcomes.set(task.instance, { kind: 'launching' });
     if (hadVictims) this.assumesFromMs = clock.nowMs() + SUPPRESS_MS;
     const { isCreated, added } = await launch.result;
-    const hasGrown = !fits(added, this.added);
+    const hasAdmissionAddedMore = !fits(added, this.added);
     if (!equal(added, this.added)) this.added = added;
-    // A task that is refused elsewhere keeps its wait and its hold, unless a REQUEST has come since.
-    // Otherwise each offer of a node that the task's rules exclude would end both.
-    const isRequested = task?.need.source === 'requested' && version === this.#owner.tasks.version;
-    if (isRequested && !isCreated && !hold) {
+    // A requested task whose Pod is refused outside its held room goes on waiting and keeps its hold,
+    // unless a new REQUEST has come since. Otherwise each offer of a node that its rules exclude
+    // would end both.
+    const wasRequested = task?.need.source === 'requested';
+    const isStillRequested = wasRequested && version === this.#owner.tasks.version;
+    if (isStillRequested && !isCreated && !hold) {
       this.outcomes.delete(task.instance);
       this.#owner.tasks.add(task.need, task.instance);
       this.#owner.publish();
@@ -154,29 +178,39 @@ export class HeldOffers {
       this.outcomes.set(task.instance, isCreated ? { kind: 'placed', agent } : { kind: 'unused' });
     if (isCreated && isEmpty(launch.revocable))
       this.#owner.historyOf(role).noteNewPod(launch.resources, hold !== undefined);
-    const wasRequested = task?.need.source === 'requested';
-    // The framework is not to blame if the assumed task was larger than its task. Nor is it for what
-    // admission has added, which the next room includes.
+    // No back-off follows if an assumed task was larger than the real one. Nor does one follow if the
+    // Pod was refused because admission added more than before: the next room includes that.
     if (hold && isCreated && !wasRequested) this.#release(hold, used);
-    else if (hold && (isCreated || !hasGrown))
-      this.#end(hold, isCreated ? add(used, added) : NO_RESOURCES);
-    const growth = wasRequested ? 1 : hadVictims ? ASSUMED_GROWTH : 0;
+    else if (hold && (isCreated || !hasAdmissionAddedMore))
+      this.#endRequested(hold, isCreated ? add(used, added) : NO_RESOURCES);
+    const assumedGrowth = hadVictims ? ASSUMED_GROWTH : 0;
+    const growth = wasRequested ? 1 : assumedGrowth;
     if (isCreated && growth > 0)
-      this.#series = { launches: this.#launches() + growth, untilMs: clock.nowMs() + SERIES_MS };
+      this.#series = {
+        launches: this.#launchesInSeries() + growth,
+        untilMs: clock.nowMs() + SERIES_MS,
+      };
   }
 
   #endUnused(hold: Hold, offered: Resources): void {
-    if (this.#owner.hasRequested()) return this.#end(hold, NO_RESOURCES);
+    if (this.#owner.hasRequested()) return this.#endRequested(hold, NO_RESOURCES);
     this.#owner.noteUnrequested(hold, offered);
     this.#release(hold, NO_RESOURCES);
   }
 
-  /** Ends a hold that the framework has asked for, by a REQUEST or by a launch that was refused. */
-  #end(hold: Hold, used: Resources): void {
+  /**
+   * Ends a hold that the framework has asked for, by a REQUEST or a refused launch. Little use starts
+   * a back-off.
+   */
+  #endRequested(hold: Hold, used: Resources): void {
     this.#owner.historyOf(hold.role).noteEndOfHold(hold.resources, used);
     this.#release(hold, used);
   }
 
+  /**
+   * Records the outcome of a hold. If its task still waits, a new number separates the task from the
+   * hold.
+   */
   #release({ instance, agent, role }: Hold, used: Resources): void {
     if (isEmpty(used) || this.#owner.historyOf(role).pausedUntilMs !== undefined)
       this.#series = NO_SERIES;
@@ -185,7 +219,7 @@ export class HeldOffers {
     this.#owner.tasks.renumber((task) => task.instance === instance);
   }
 
-  #launches(): number {
+  #launchesInSeries(): number {
     return this.#sources.clock.nowMs() < this.#series.untilMs ? this.#series.launches : 0;
   }
 }

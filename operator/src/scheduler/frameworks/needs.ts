@@ -1,3 +1,9 @@
+/**
+ * Translates what an external framework waits for into task groups, so that passes can make room for
+ * it as for a job. A *need* describes one waiting task. It comes from an entry of the framework's
+ * call REQUEST (`readRequested`), or Mezzo assumes it. `groupOfNeed` turns it into a `TaskGroup`.
+ */
+
 import { frameworkId, type RolePath } from '../../../../common/model/ids.ts';
 import type {
   FrameworkTier,
@@ -120,7 +126,10 @@ export function readRequested(
   return ok({ ...task, role, source: 'requested' });
 }
 
-/** Describes a need as a task group. `added` is what admission adds to the framework's Pods. */
+/**
+ * Describes a need as a task group. `added` is what admission adds to the framework's Pods. `claims`
+ * has the placement rules of its template's volumes, and is undefined while those cannot be used.
+ */
 export function groupOfNeed(
   world: Pick<World, 'budgets'>,
   { object, member }: Subscriber,
@@ -134,7 +143,8 @@ export function groupOfNeed(
   const placement = (templatePlacement(object, templateOf(object, need)) ??
     templatePlacement(object, undefined)) as PodPlacement;
   const size = add(need.resources, added);
-  // Less than the minimum would be held, and never offered.
+  // A framework can set minimum sizes for its offers. Less room than that would be held, but never
+  // offered.
   const minimums = tier === 'revocable' ? [] : (member?.minAllocatableByRole?.[role] ?? []);
   const minimum = minimums.find((least) => fits(least, size)) ?? minimums[0] ?? {};
   const devices = Object.keys(size).some(isDevice) ? [ANY_DEVICE] : [];
@@ -159,7 +169,8 @@ export function groupOfNeed(
       labels: { ...placement.labels, ...labelsOf(object, role) },
       tolerations: [...placement.tolerations, ...devices],
     },
-    // Production is the default tier, so only a written one may preempt.
+    // A framework preempts lower tiers only if its spec names the tier, although the default is
+    // `production`. Nothing is preempted for a size that is only guessed from its last task.
     onlyReclaims: isGuess || object.spec.tier === undefined,
     ...(!claims && { neverPreempts: 'a claim of its template is missing, not bound or in use' }),
     protectedBy: budgetOver(world, object, role),

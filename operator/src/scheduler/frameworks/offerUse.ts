@@ -1,3 +1,13 @@
+/**
+ * Predicts what one framework will do with an offer, from what it has asked for and from the offers
+ * that it has left unused. A framework may name its waiting tasks in the call REQUEST; equal ones
+ * form a *line*. Otherwise Mezzo assumes a size: `spec.taskSize`, or that of its last task. The
+ * allocation cycle asks:
+ * - `taskSizeFor`: will this outstanding offer become tasks, and of which size?
+ * - `oneTaskOf`: to which size can an offer be *cut*, so that other roles get the rest of the agent?
+ * - `isScrap`: is this room too small for any of the framework's tasks?
+ */
+
 import type { RolePath } from '../../../../common/model/ids.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import {
@@ -39,7 +49,11 @@ interface Owner {
 /** An offer is measured in such tasks until the framework has shown the size of its own. */
 export const SMALLEST_TASK = { cpus: 100, mem: 32 * 2 ** 20 };
 
-/** With the proportions of the pool's `total`, the scarcer resource decides how many fit in an offer. */
+/**
+ * Returns the sizes to assume if nothing is known: a GPU task, and a task with the ratio of memory to
+ * CPU of the pool's `total`. With that ratio, the scarcer resource of an offer decides how many tasks
+ * fit.
+ */
 function smallestTasksIn(total: Resources): readonly Resources[] {
   const { cpus, mem: step } = SMALLEST_TASK;
   const steps = (amountOf(total, 'mem') * cpus) / Math.max(1, amountOf(total, 'cpus')) / step;
@@ -54,7 +68,6 @@ export const searchSubjectOf = memoize((object: FrameworkObject): SearchSubject 
   return { frameworkId: subscriberId(object), ...(size && { taskSize: formatResources(size) }) };
 });
 
-/** Notes which offers one framework leaves unused, and predicts from that what it does with others. */
 export class OfferUse implements OfferCuts {
   readonly #sources: FrameworkSources;
   readonly #owner: Owner;
@@ -77,7 +90,8 @@ export class OfferUse implements OfferCuts {
    * alone. Otherwise a framework that declines two pieces in turns would keep both for ever.
    */
   taskSizeFor(offer: Offer): Resources | undefined {
-    const [{ member }, { role }] = [this.#owner.subscriber(), offer];
+    const { member } = this.#owner.subscriber();
+    const { role } = offer;
     const history = this.#owner.historyOf(role);
     if (member === undefined || this.#overdue.has(offer)) return undefined;
     const pool = this.poolOf(offer);
@@ -91,20 +105,25 @@ export class OfferUse implements OfferCuts {
     // No task is assumed in a role that the framework has suppressed since the offer.
     if (member.suppressedRoles?.includes(role)) return undefined;
     const unused = history.unusedIn(pool);
-    return (history.neededWhole.has(pool) ? [offer.resources] : this.#assumedSizes(offer)).find(
+    const sizes = history.neededWhole.has(pool) ? [offer.resources] : this.#assumedSizes(offer);
+    // The offer must hold more such tasks than any room that the framework has left unused.
+    return sizes.find(
       (task) =>
         copiesIn(resources, task) >
         Math.max(0, ...unused.map((room) => copiesIn(room.resources, task))),
     );
   }
 
-  /** Unlike `taskSizeFor`, this expects the framework to use the offer: it may have new work. */
+  /**
+   * Returns the size of one task on the offer. Unlike `taskSizeFor`, it expects a launch: there may
+   * be new work.
+   */
   oneTaskOf(whole: PlannedOffer): Resources | undefined {
     const history = this.#owner.historyOf(whole.role);
     if (history.neededWhole.has(this.poolOf(whole))) return whole.resources;
     const lines = this.#owner.hasRequested() ? this.#linesFor(whole) : [];
-    const owning = lines.filter(({ need }) => isEmpty(need.revocable));
-    const line = owning.find(({ need }) => !history.isPassedOver(need)) ?? owning[0];
+    const notRevocable = lines.filter(({ need }) => isEmpty(need.revocable));
+    const line = notRevocable.find(({ need }) => !history.isPassedOver(need)) ?? notRevocable[0];
     const sizes =
       lines.length > 0 ? [line?.group.resources ?? []].flat() : this.#assumedSizes(whole);
     return sizes
@@ -112,17 +131,24 @@ export class OfferUse implements OfferCuts {
       .find((size) => !isEmpty(size) && fits(size, whole.resources));
   }
 
+  /**
+   * Notes that `whole` was cut. `sent` is unset if the framework's filter or minimum has withheld the
+   * cut offer.
+   */
   noteCut(whole: PlannedOffer, sent: Offer | undefined): void {
     if (sent !== undefined) this.#cutFrom.set(sent, whole.resources);
-    // A filter may last for a year. It would withhold each cut offer, but not the whole one.
+    // A filter may last for a year, and would withhold each cut offer. So offer the whole room from
+    // now on.
     else this.#owner.historyOf(whole.role).neededWhole.set(this.poolOf(whole), whole.resources);
   }
 
   noteAnswer(answer: OfferAnswer): void {
     const [offer] = answer.offers;
-    const [pool, { neededWhole }] = [this.poolOf(offer), this.#owner.historyOf(offer.role)];
+    const pool = this.poolOf(offer);
+    const { neededWhole } = this.#owner.historyOf(offer.role);
     const isSizeKnown = this.#owner.hasRequested() || statedSizeOf(this.#owner.subscriber().object);
     const whole = isSizeKnown ? undefined : this.#cutFrom.get(offer);
+    // A framework that declines a cut offer may need the whole room, until it declines that much too.
     if (answer.launches.length > 0) neededWhole.delete(pool);
     else if (whole !== undefined) neededWhole.set(pool, whole);
     else if (fits(neededWhole.get(pool) ?? {}, answer.left)) neededWhole.delete(pool);
@@ -149,20 +175,24 @@ export class OfferUse implements OfferCuts {
   }
 
   #noteUnused(offer: Offer, { launches, left, refuseMs }: Omit<OfferAnswer, 'offers'>): void {
-    const [history, { clock }] = [this.#owner.historyOf(offer.role), this.#sources];
+    const history = this.#owner.historyOf(offer.role);
+    const { clock } = this.#sources;
     if (isEmpty(offer.fromHold) || launches.length > 0)
       history.noteUnused(this.poolOf(offer), left, refuseMs);
     const issuedAtMs = clock.nowMs() - (clock.monotonicMs() - offer.issuedAtMs);
-    for (const { need, sinceMs } of launches.length === 0 ? this.#linesFor(offer) : []) {
+    if (launches.length > 0) return;
+    for (const { need, sinceMs } of this.#linesFor(offer)) {
       if (sinceMs > issuedAtMs) continue;
       if (need.source === 'requested') history.notePassedOver(need);
-      // The free room may be a node that was added for this task, and must not be added for ever.
+      // An autoscaler may have added this free room for the assumed task, and must not do so for
+      // ever.
       else if (isEmpty(offer.fromHold)) this.noteUnrequested(offer, offer.resources);
     }
   }
 
   noteUnrequested(where: Pick<Offer, 'role' | 'agent'>, offered: Resources): void {
-    const [subject, pool] = [searchSubjectOf(this.#owner.subscriber().object), this.poolOf(where)];
+    const subject = searchSubjectOf(this.#owner.subscriber().object);
+    const pool = this.poolOf(where);
     this.#owner.historyOf(where.role).noteUnrequested({ subject, pool, offered });
   }
 
@@ -183,12 +213,14 @@ export class OfferUse implements OfferCuts {
   }
 
   /**
-   * Returns the sizes of which one must fit, if a framework without a REQUEST is to use the room. Small
-   * executors may follow a large driver, so the last task rules out only room that it has left unused.
+   * Returns the sizes of which one must fit, if a framework without a REQUEST is to use the room.
+   * Small executors may follow a large driver. So room that is too small for the last task counts as
+   * scrap only after the framework has left such room unused.
    */
   #smallestSizes(where: Pick<Offer, 'role' | 'agent'>, room: Resources): readonly Resources[] {
     const history = this.#owner.historyOf(where.role);
-    const [stated, last] = [statedSizeOf(this.#owner.subscriber().object), history.lastTask];
+    const stated = statedSizeOf(this.#owner.subscriber().object);
+    const last = history.lastTask;
     if (stated !== undefined) return [stated];
     if (history.hasBorrowed) return [];
     if (last === undefined) return [SMALLEST_TASK];
@@ -199,7 +231,10 @@ export class OfferUse implements OfferCuts {
     return this.#owner.subscriber().member?.minAllocatableByRole?.[role]?.[0];
   }
 
-  /** Returns the lines, other than guesses, of which a task could start on the offer. */
+  /**
+   * Returns the lines of which a task could start on the offer, except those only guessed from the
+   * last task.
+   */
   #linesFor({ role, agent, resources, revocable }: Offer | PlannedOffer): readonly WaitingLine[] {
     const labels = () => this.#sources.world.nodes.get({ name: agent })?.metadata.labels ?? {};
     return this.#owner

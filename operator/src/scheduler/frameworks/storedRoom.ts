@@ -1,3 +1,9 @@
+/**
+ * Reads and builds `status.reclaim` of a Framework. It stores for which tasks room is being made, by
+ * `preemptions` or by accumulating free room (`gathering`), so that a new leader can continue. It
+ * also has the framework's back-offs, and the size of its last task in each role.
+ */
+
 import { frameworkTitleOf } from '../../../../common/model/frameworkName.ts';
 import { agentId, type RolePath, rolePath } from '../../../../common/model/ids.ts';
 import { memoize } from '../../../../common/model/memo.ts';
@@ -43,6 +49,7 @@ export const storedTasksOf = memoize((object: FrameworkObject) => {
   );
 });
 
+/** Returns the highest task number in the status, or -1. New tasks get the numbers after it. */
 export const lastStoredInstance = (object: FrameworkObject): number =>
   Math.max(
     -1,
@@ -74,6 +81,7 @@ export function reclaimStatus(
     // The default for stored records that name no role.
     role: (preemptions.find(isOpen) ?? preemptions.at(-1) ?? accumulated)?.role ?? roleOf(0),
     tier: frameworkTierOf(object),
+    // The schema bounds this list, so further records go into a second one.
     preemptions: preemptions.slice(0, MAX_FIRST_RECORDS),
     ...(preemptions.length > MAX_FIRST_RECORDS && {
       morePreemptions: preemptions.slice(MAX_FIRST_RECORDS),
@@ -97,8 +105,8 @@ export function withHistories(
   sizes: ReadonlyMap<RolePath, Resources>,
 ): Reclaim {
   const role = rolePath(backOffs[0]?.role ?? [...sizes.keys()][0] ?? '*');
-  const empty = reclaimStatus(object, {}, { roleOf: () => role, backOffs });
-  const reclaim = { ...(object.status?.reclaim ?? empty), backOffs: empty.backOffs };
+  const rebuilt = reclaimStatus(object, {}, { roleOf: () => role, backOffs });
+  const reclaim = { ...(object.status?.reclaim ?? rebuilt), backOffs: rebuilt.backOffs };
   if (sizes.size === 0) return reclaim;
   const lastTasks = [
     ...(reclaim.lastTasks ?? []).filter((task) => !sizes.has(rolePath(task.role))),

@@ -1,3 +1,9 @@
+/**
+ * Advises the owner of a *silent* framework to set `spec.taskSize`. Such a framework has not said how
+ * large its tasks are, so Mezzo can make little or no room for it. The advice is a condition of the
+ * Framework.
+ */
+
 import type { Resources } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
@@ -31,7 +37,8 @@ export function withAdvice(
   if (!demand.isSilent || !(isReclaimOn || spec.tier === 'production'))
     return stored && conditions.filter((other) => other !== stored);
   const histories = demand.rolesWantedSince(nowMs - SUPPRESS_MS).map(demand.historyOf);
-  // Tasks may differ in size, and a write for each launch would be too much.
+  // The advice names the last task's size. Update it only in a pause of the launches, not after each
+  // one.
   const isSettled = histories.every(({ launchedAtMs }) => launchedAtMs <= nowMs - SUPPRESS_MS);
   if (histories.length === 0 || (stored && !isSettled)) return undefined;
   const message = adviseTaskSize(histories.find(({ lastTask }) => lastTask)?.lastTask);

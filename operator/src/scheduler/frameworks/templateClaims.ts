@@ -17,7 +17,11 @@ export interface ClaimSources extends Pick<SchedulerTools, 'clock' | 'log'> {
 /** The operator does not watch claims, so it reads them again after this time. */
 const READ_MS = 30_000;
 
-/** Knows where the claims of one framework's templates can be mounted. */
+/**
+ * A framework's Pod template may mount PersistentVolumeClaims, which only some nodes can reach. This
+ * class reads the claims in the background and turns them into placement rules, so that Mezzo makes
+ * room for the framework's tasks only on such nodes.
+ */
 export class TemplateClaims {
   readonly #sources: ClaimSources;
   #entries = new Map<string | undefined, { rules?: Rules | undefined; dueMs: number }>();
@@ -26,14 +30,18 @@ export class TemplateClaims {
     this.#sources = sources;
   }
 
-  /** Returns undefined until the claims have been read, and while they cannot be used. */
+  /**
+   * Returns no rules for a template without claims, and undefined while its claims are unread or
+   * unusable.
+   */
   rulesOf(template: string | undefined): Rules | undefined {
     return this.#entries.has(template) ? this.#entries.get(template)?.rules : [];
   }
 
   /** Begins to read the claims of the templates that waiting tasks name, if they are due. */
   refresh({ metadata, spec }: FrameworkObject, isWanted: (template: string) => boolean): void {
-    const [former, { clock, log, readClaims }] = [this.#entries, this.#sources];
+    const { clock, log, readClaims } = this.#sources;
+    const former = this.#entries;
     this.#entries = new Map();
     for (const template of spec.templates ?? []) {
       const pod = isWanted(template.name) ? podTemplateOf(template) : undefined;

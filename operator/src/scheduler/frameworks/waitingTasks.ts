@@ -29,8 +29,12 @@ export type HeldOn = (instance: number) => AgentId | undefined;
 const keyOf = memoize((need: Need) => stableJson(need));
 
 /**
- * The waiting tasks of one framework. Neither a REQUEST nor a launch names a task, so they are
- * matched by their needs, and those with held room are kept longest.
+ * The tasks that one framework waits for. A task is either *requested* in the framework's call
+ * REQUEST, or *assumed* by Mezzo. Each has a number, `instance`, under which room is held for it.
+ *
+ * Neither a REQUEST nor a launch names a task, so tasks are matched by their *needs*: role, size and
+ * template. A task with held room keeps its number for as long as possible, so that the room is not
+ * lost.
  */
 export class WaitingTasks {
   /** Counts the calls of `replace`. */
@@ -44,7 +48,10 @@ export class WaitingTasks {
     this.#lastInstance = lastInstance;
   }
 
-  /** Replaces all tasks. Room that is held for an assumed task passes to a new one that fits. */
+  /**
+   * Replaces all tasks with one for each of `needs`. Equal tasks stay, those with held room first. If
+   * an assumed task with held room goes, a new task that fits in that room takes over its number.
+   */
   replace(needs: readonly Need[], heldOn: HeldOn): void {
     this.version += 1;
     const isHeld = ({ instance }: WaitingTask): boolean => heldOn(instance) !== undefined;
@@ -53,20 +60,24 @@ export class WaitingTasks {
     );
     const former = Map.groupBy(heldFirst, ({ need }) => keyOf(need));
     const wanted = Map.groupBy(needs, keyOf);
-    const spare = new Set(
+    const orphans = new Set(
       heldFirst.filter(
         (task) => isHeld(task) && task.need.source !== 'requested' && !wanted.has(keyOf(task.need)),
       ),
     );
-    const sizes = lazy(() => new Set(needs.map(({ resources }) => sizeKey(resources))));
+    const wantedSizes = lazy(() => new Set(needs.map(({ resources }) => sizeKey(resources))));
     const numberFor = ({ role, resources }: Need): number => {
+      // Room of a size that is still wanted goes only to a task of exactly that size.
       const suits = ({ resources: held }: Need) =>
-        (sizes().has(sizeKey(held)) ? equal : fits)(resources, held);
-      const heir = [...spare].find(({ need }) => need.role === role && suits(need));
-      return heir && spare.delete(heir) ? heir.instance : this.#nextInstance();
+        wantedSizes().has(sizeKey(held)) ? equal(resources, held) : fits(resources, held);
+      const orphan = [...orphans].find(({ need }) => need.role === role && suits(need));
+      if (orphan === undefined) return this.#nextInstance();
+      orphans.delete(orphan);
+      return orphan.instance;
     };
     const all = [...wanted].flatMap(([key, equals]) => {
       const kept = former.get(key) ?? [];
+      // Equal needs must be one object, so a new task shares the need of the first equal one.
       return equals.map(
         (need, at) =>
           kept[at] ?? { need: kept[0]?.need ?? equals[0] ?? need, instance: numberFor(need) },
@@ -82,7 +93,11 @@ export class WaitingTasks {
     return task;
   }
 
-  /** Removes the task that a launch most likely starts. `offered` has the holds in its offers. */
+  /**
+   * Removes and returns the task that a launch most likely starts. It prefers, in this order: a task
+   * whose held room is in the accepted offers (`offered`), one with room held on this agent, and one
+   * without held room.
+   */
   take(
     { role, agent }: Offer,
     launch: AcceptedLaunch,
@@ -103,7 +118,8 @@ export class WaitingTasks {
       candidates.findLast(({ instance }) => offered.has(instance)) ??
       candidates.findLast(({ instance }) => heldOn(instance) === agent) ??
       candidates.find(({ instance }) => heldOn(instance) === undefined) ??
-      // A launch elsewhere does not show that an assumed task was the last one.
+      // The rest have room held on other agents. An assumed task stays, because the framework may
+      // want more.
       candidates.find(({ need }) => need.source === 'requested');
     if (task !== undefined) this.all = this.all.filter((other) => other !== task);
     return task;
@@ -118,6 +134,7 @@ export class WaitingTasks {
   }
 
   #nextInstance(): number {
-    return (this.#lastInstance = (this.#lastInstance + 1) % MAX_INDEX);
+    this.#lastInstance = (this.#lastInstance + 1) % MAX_INDEX;
+    return this.#lastInstance;
   }
 }

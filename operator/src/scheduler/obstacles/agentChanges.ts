@@ -14,12 +14,17 @@ export interface WithRoom {
   readonly room: AgentRoom;
 }
 
+/** `stock` has the tasks that run on the agent. */
 export interface WithStock {
   readonly agent: AllocatorAgent;
   readonly stock: Stock;
 }
 
-/** Sorts the changes of agents into three logs. A change in `agents` is in the other two as well. */
+/**
+ * Records which agents have changed, so that the search for a waiting task's obstacle tests only
+ * those again. Each of three logs has one kind of change. A change in `agents` is in the other two as
+ * well.
+ */
 export class AgentChanges {
   /** An agent came or went, or changed its size, labels, taints or state. */
   readonly agents = new ChangeLog<AllocatorAgent>();
@@ -29,17 +34,17 @@ export class AgentChanges {
   readonly tasks = new ChangeLog<WithStock>();
   readonly #unread = new Set<AgentId>();
   /** The placement rules read Nodes and Pods directly, so no snapshot shows these changes. */
-  readonly #ofNodes = new Set<AgentId>();
-  readonly #ofPods = new Set<AgentId>();
+  readonly #withChangedNode = new Set<AgentId>();
+  readonly #withChangedPod = new Set<AgentId>();
 
   constructor({ nodes, pods }: World, allocation: Pick<AllocationState, 'followAgents'>) {
     allocation.followAgents((id) => this.#unread.add(id));
     nodes.subscribeToChanges((event) => {
-      if (isNodeChange(event)) this.#note(this.#ofNodes, event.object.metadata.name);
+      if (isNodeChange(event)) this.#note(this.#withChangedNode, event.object.metadata.name);
     });
     pods.subscribeToChanges((event) => {
-      this.#note(this.#ofPods, agentOfPod(event.object));
-      if (event.kind === 'modified') this.#note(this.#ofPods, agentOfPod(event.previous));
+      this.#note(this.#withChangedPod, agentOfPod(event.object));
+      if (event.kind === 'modified') this.#note(this.#withChangedPod, agentOfPod(event.previous));
     });
   }
 
@@ -47,12 +52,16 @@ export class AgentChanges {
   read(snapshot: AllocatorSnapshot): void {
     const { roomOn } = clusterFigures(snapshot);
     for (const id of this.#unread) {
-      const [agent, before] = [agentsById(snapshot.agents).get(id), this.rooms.get(id)];
+      const agent = agentsById(snapshot.agents).get(id);
+      const before = this.rooms.get(id);
       const now = agent && { agent, room: roomOn(agent) };
-      const isOther = this.#ofNodes.delete(id) || !isAlike(before?.agent, agent);
-      if (isOther) this.agents.set(id, agent);
-      if (isOther) this.tasks.set(id, undefined);
-      if (this.#ofPods.delete(id) || isOther || !equalJson(before?.room, now?.room))
+      const isNodeChanged = this.#withChangedNode.delete(id);
+      const isPodChanged = this.#withChangedPod.delete(id);
+      const isAgentChanged = isNodeChanged || !isAlike(before?.agent, agent);
+      if (isAgentChanged) this.agents.set(id, agent);
+      // `readTasks` enters the agent again.
+      if (isAgentChanged) this.tasks.set(id, undefined);
+      if (isPodChanged || isAgentChanged || !equalJson(before?.room, now?.room))
         this.rooms.set(id, now);
     }
     this.#unread.clear();

@@ -16,8 +16,12 @@ interface Options {
 }
 
 /**
- * Explains why the workloads behind the front of a backlog wait. The reason has no figures, and names
- * all recent obstacles of the head as alternatives, so it stays true while tasks start and end.
+ * Explains why the workloads far back in a *backlog*, a queue of equal workloads, wait. Only its
+ * first `FRONT` members get a report of their own. The others share one reason, which follows from
+ * the *obstacles* of the first member, the *head*: a limit, too little room, and so on.
+ *
+ * The reason has no figures, and names all recent obstacles as alternatives. So it stays true while
+ * tasks start and end, and thousands of statuses need not be written again.
  */
 export class BacklogReasons {
   readonly #options: Options;
@@ -53,10 +57,14 @@ export class BacklogReasons {
         for (const { key } of backlog.members.slice(FRONT)) workloads.get(key)?.requestReport();
   }
 
-  /** Returns true if the reason has changed. */
+  /**
+   * Notes the head's present obstacle, and forgets the old ones. Returns true if the reason has
+   * changed.
+   */
   #examine(backlog: Backlog): boolean {
     const { obstacles } = this.#options;
-    const [met, { nowMs }] = [this.#metBy(backlog), obstacles.sources];
+    const met = this.#metBy(backlog);
+    const { nowMs } = obstacles.sources;
     const before = [...met.keys()].join();
     const obstacle = obstacles.obstacleOf(headOf(backlog).group);
     if (obstacle !== undefined) met.set(obstacle, nowMs);

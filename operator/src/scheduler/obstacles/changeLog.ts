@@ -1,3 +1,9 @@
+/**
+ * Answers a question such as "has any agent 4 CPUs free?" again and again, without testing all agents
+ * each time. `ChangeLog` numbers the changes of agents. `AgentSearch` remembers up to which number
+ * all agents have failed its test, and tests only those that have changed since.
+ */
+
 import type { AgentId } from '../../../../common/model/ids.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
 import { fits, max, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
@@ -15,7 +21,7 @@ export class ChangeLog<T> {
   /** Increases with every change. */
   version = 0;
   readonly #latest = new Map<AgentId, Change<T>>();
-  /** Ascends by version. At most half of its entries are not in `#latest` any more. */
+  /** The changes, oldest first. It keeps superseded ones until they make up half of it. */
   #order: Change<T>[] = [];
   /** Most searches stop at the same version, so they share the results of `largestSince`. */
   #largest = new WeakMap<RoomOf<T>, Map<number, Resources>>();
@@ -26,7 +32,8 @@ export class ChangeLog<T> {
 
   /** Records a change. The value is undefined if the agent is gone. */
   set(id: AgentId, value: T | undefined): void {
-    if (!this.#latest.delete(id) && value === undefined) return;
+    const wasKnown = this.#latest.delete(id);
+    if (!wasKnown && value === undefined) return;
     this.version += 1;
     this.#largest = new WeakMap();
     if (this.#order.length > 2 * this.#latest.size) this.#order = [...this.#latest.values()];
@@ -60,16 +67,19 @@ export class ChangeLog<T> {
 export interface Question<T> {
   readonly log: ChangeLog<T>;
   readonly passes: (value: T) => boolean;
-  /** Sums up all that `passes` reads apart from the agent's value. */
+  /**
+   * Sums up all that `passes` reads apart from the agent's value. If it changes, all agents are
+   * tested again.
+   */
   readonly stamp?: () => string;
-  /** An agent can pass only if `needed` fits into its `roomOf`. Searches share that function. */
+  /**
+   * A shortcut: an agent passes only if `needed` fits in its `roomOf`. That function's identity is a
+   * cache key.
+   */
   readonly bound?: { readonly needed: Resources; readonly roomOf: RoomOf<T> } | undefined;
 }
 
-/**
- * Answers one question again and again. An agent that has failed is tested again only after it has
- * changed, or after the stamp has. While one agent passes, no other is tested.
- */
+/** The state of one repeated question. While one agent passes, no other is tested. */
 export class AgentSearch {
   /** The agents whose last change has at most this version have failed, except for `#passed`. */
   #version = 0;
@@ -81,13 +91,16 @@ export class AgentSearch {
     if (known !== undefined && passes(known)) return true;
     const stamp = readStamp?.();
     const from = stamp === this.#stamp ? this.#version : 0;
-    const wasAsleep = from > 0 && this.#passed === undefined;
-    [this.#stamp, this.#version, this.#passed] = [stamp, log.version, undefined];
-    if (wasAsleep && bound && !fits(bound.needed, log.largestSince(from, bound.roomOf)))
+    const hasFailedBefore = from > 0 && this.#passed === undefined;
+    this.#stamp = stamp;
+    this.#version = log.version;
+    this.#passed = undefined;
+    if (hasFailedBefore && bound && !fits(bound.needed, log.largestSince(from, bound.roomOf)))
       return false;
     for (const change of log.since(from)) {
       if (!passes(change.value)) continue;
-      [this.#version, this.#passed] = [change.version, change.id];
+      this.#version = change.version;
+      this.#passed = change.id;
       return true;
     }
     return false;

@@ -29,22 +29,29 @@ import type { AgentSearch } from './changeLog.ts';
 import { countedValues, type Subject } from './obstacleTable.ts';
 
 /**
- * Tests whether *fixed* tasks alone keep a waiting task out. A task is fixed if it does not end by
- * itself and no rule lets the waiting task stop it. No search for room can then succeed. In doubt, a
- * task is not fixed: budgets, shares and run times are ignored. Use an instance for one pass.
+ * Spares a pass the search for room where none can succeed, because *fixed* tasks alone keep the
+ * waiting task out. A task is fixed if it does not end by itself and no rule lets the waiting task
+ * stop it. In doubt, a task is not fixed: budgets, shares and run times are ignored. Use an instance
+ * for one pass.
+ *
+ * Example: production services use 7 of the 8 CPUs of each agent. A task of another role that needs 2
+ * CPUs can neither evict them nor wait for their end.
+ *
+ * A `TaskKind` is the running tasks with one role, tier and priority. The `Subject` is the waiting
+ * task.
  */
 export class FixedTasks {
   readonly #index: TaskIndex;
-  readonly #ends: (task: TaskView) => boolean;
-  readonly #besideAll = this.#roomBeside(() => true);
-  readonly #besideProduction = this.#roomBeside(({ rank }) => rank.tier === 'production');
-  readonly #heldBy = memoize(({ tasks }: TaskKind) =>
-    sumOf([...tasks].filter((task) => !this.#ends(task)).map(({ resources }) => resources)),
+  readonly #endsByItself: (task: TaskView) => boolean;
+  readonly #roomBesideAll = this.#roomBeside(() => true);
+  readonly #roomBesideProduction = this.#roomBeside(({ rank }) => rank.tier === 'production');
+  readonly #fixedUseOf = memoize(({ tasks }: TaskKind) =>
+    sumOf([...tasks].filter((task) => !this.#endsByItself(task)).map(({ resources }) => resources)),
   );
 
-  constructor(index: TaskIndex, ends: (task: TaskView) => boolean) {
+  constructor(index: TaskIndex, endsByItself: (task: TaskView) => boolean) {
     this.#index = index;
-    this.#ends = ends;
+    this.#endsByItself = endsByItself;
   }
 
   /** True if fixed tasks leave too little of the limit that the task has reached. */
@@ -56,13 +63,13 @@ export class FixedTasks {
     const withSpare = this.#kindsWithSpare(group);
     const mayStop = (rank: Rank): boolean =>
       ruleFor(group, rank) !== undefined ||
-      (rank.tier !== 'production' && rank.role !== group.role && stopsLowerTiers(subject));
+      (rank.tier !== 'production' && rank.role !== group.role && mayStopLowerTiers(subject));
     const fixed = this.#kindsIn(role).filter(
       (kind) => !mayStop(kind.rank) && !withSpare.includes(kind),
     );
     let use: QuotaUse = { roles: simulation.quota?.roles ?? [], consumed: new Map(), kept: [] };
     for (const [tier, kinds] of Map.groupBy(fixed, ({ chargedTier }) => chargedTier)) {
-      const resources = sumOf(kinds.map(this.#heldBy));
+      const resources = sumOf(kinds.map(this.#fixedUseOf));
       use = withTask(use, { role, tier, resources, revocable: {}, jobUid: undefined }, 1);
     }
     return quotaVeto(use, group, LIMIT_CHECKS) !== undefined;
@@ -71,14 +78,17 @@ export class FixedTasks {
   /** True if fixed tasks leave too little of each agent that the task may use. */
   fillAgents(subject: Subject, search: AgentSearch): boolean {
     const { group, context, changes } = subject;
-    const stopsLower = stopsLowerTiers(subject);
-    const roomOf = stopsLower ? this.#besideProduction : this.#besideAll;
+    const stopsLower = mayStopLowerTiers(subject);
+    const roomOf = stopsLower ? this.#roomBesideProduction : this.#roomBesideAll;
     const withSpare = this.#kindsWithSpare(group);
-    const isPeer = (kind: TaskKind): boolean =>
+    const mayStopInOwnRole = (kind: TaskKind): boolean =>
       ruleFor(group, kind.rank) === EVICTION_RULES.higherPriority || withSpare.includes(kind);
-    const hasPeers = this.#kindsIn(group.role).some(isPeer);
+    const hasVictimsInOwnRole = this.#kindsIn(group.role).some(mayStopInOwnRole);
     const roomOn = (here: WithStock) =>
-      hasPeers ? add(roomOf(here), this.#sumOn(here.stock, isPeer)) : roomOf(here);
+      hasVictimsInOwnRole
+        ? add(roomOf(here), this.#sumOn(here.stock, mayStopInOwnRole))
+        : roomOf(here);
+    // The job's own tasks stay, and count for its constraints of the form "at most N per value".
     const own = this.#index.tasksOfJob(group.jobUid).filter(({ deleting }) => !deleting);
     const values = countedValues(context, own);
     const counts = Map.groupBy(values, (value) => value);
@@ -91,11 +101,14 @@ export class FixedTasks {
         !brokenConstraint(group.constraints, here.agent.attributes, countOf) &&
         fitsWhenEmpty(here.agent, context),
       stamp: () => `${stopsLower} ${withSpare.length} ${values.join()}`,
-      bound: hasPeers ? undefined : { needed: group.resources, roomOf },
+      bound: hasVictimsInOwnRole ? undefined : { needed: group.resources, roomOf },
     });
   }
 
-  /** Returns the kinds with a spare task whose room the group may take because it is essential or grows. */
+  /**
+   * Returns the kinds of the group's own rank that have a spare task. The group may take the room of
+   * such a task only if its own task is essential, or if its service grows.
+   */
   #kindsWithSpare(group: TaskGroup): readonly TaskKind[] {
     const essentials = new Essentials(this.#index.quorums);
     if (essentials.lackedBy(group) === 0 && !essentials.isGrowing(group)) return [];
@@ -110,6 +123,10 @@ export class FixedTasks {
     return kindsByBranch(this.#index.kinds()).get(role) ?? [];
   }
 
+  /**
+   * Returns a function for the room that an agent would have if it ran only the fixed tasks of these
+   * kinds.
+   */
   #roomBeside(isFixed: (kind: TaskKind) => boolean): (here: WithStock) => Resources {
     return memoize(({ agent, stock }) =>
       subtract(add(agent.total, resourcesOf(agent.withheld ?? [])), this.#sumOn(stock, isFixed)),
@@ -117,11 +134,11 @@ export class FixedTasks {
   }
 
   #sumOn({ entries }: Stock, counts: (kind: TaskKind) => boolean): Resources {
-    const staying = entries.filter(({ kind, task }) => counts(kind) && !this.#ends(task));
+    const staying = entries.filter(({ kind, task }) => counts(kind) && !this.#endsByItself(task));
     return sumOf(staying.map(({ running }) => running.resources));
   }
 }
 
 /** True if the task may stop tasks below the tier `production` in other roles. */
-const stopsLowerTiers = ({ group, sources }: Subject): boolean =>
+const mayStopLowerTiers = ({ group, sources }: Subject): boolean =>
   group.tier === 'production' || hasReclaim(sources.snapshot().snapshot.roles);

@@ -1,5 +1,7 @@
 /**
- * The obstacles of a waiting task, and the changes after which it is examined again.
+ * An *obstacle* is what must change before a waiting task can start. This file has the test for each
+ * (`GETS_PAST`). The first obstacle that a task does not get past is the reason why it waits. A test
+ * that has failed is repeated only after the change that *wakes* it:
  *
  * | obstacle    | means                                   | woken by                       | tested on  |
  * |-------------|-----------------------------------------|--------------------------------|------------|
@@ -10,12 +12,11 @@
  * | `guarantee` | the quota checks forbid the rest        | any of these                   | all agents |
  *
  * The limit of a pool counts as `guarantee`. When a fallback time or the wait of a retry ends, the
- * task gets another group (`PoolWaits`), and so another line and shape.
+ * task gets another group (`PoolWaits`), and is tested afresh.
  *
- * Placement (`Lines`) asks after each update of the ledger whether any obstacle may have ended.
- * Offered room is taken for it. It also wakes when the workload's tasks or holds change, and in each
- * cycle for `Miss.recheck`. Reports and passes (`PASSES`) ask once a second which obstacle is the
- * first, so they must notice new ones too. Offered room is free for them.
+ * Reports and passes use these tests once a second, and count offered room as free. Placement has its
+ * own wakes (`Lines`), after each update of the ledger, and counts offered room as taken. It also wakes
+ * when the workload's tasks or holds change, and in each cycle for `Miss.recheck`.
  */
 
 import type { TaskGroup } from '../../../../common/model/job.ts';
@@ -52,8 +53,12 @@ export interface Subject {
   readonly simulation: Simulation;
 }
 
-/** Returns for each obstacle whether the task gets past it. */
-export const PASSES: Record<Obstacle, (subject: Subject, search: AgentSearch) => boolean> = {
+/**
+ * Says for each obstacle whether the task gets past it. `search.finds` asks whether any agent
+ * `passes`, and tests only the agents that have changed in `log`. If the `stamp` changes, it tests
+ * all again.
+ */
+export const GETS_PAST: Record<Obstacle, (subject: Subject, search: AgentSearch) => boolean> = {
   agents: ({ changes, context }, search) =>
     search.finds({ log: changes.agents, passes: (agent) => fitsWhenEmpty(agent, context) }),
   limit: ({ simulation, group }) => limitOnAllAgents(simulation, group) === undefined,
@@ -70,10 +75,11 @@ export const PASSES: Record<Obstacle, (subject: Subject, search: AgentSearch) =>
     }),
   guarantee: (subject, search) => {
     const allowed = allowedByQuota(subject);
-    const passes = (here: WithRoom): boolean =>
-      allowed.has(
-        subject.simulation.hostOn(here.agent.id) ? here.agent.id : backingKey(here.agent),
-      ) && fitsOn(subject, here);
+    const passes = (here: WithRoom): boolean => {
+      const hasReservations = subject.simulation.hostOn(here.agent.id) !== undefined;
+      const key = hasReservations ? here.agent.id : quotaKeyOf(here.agent);
+      return allowed.has(key) && fitsOn(subject, here);
+    };
     const stamp = () => `${[...allowed].join()} ${ruleCounts(subject)}`;
     return search.finds({ ...inFreeRoom(subject), passes, stamp });
   },
@@ -94,22 +100,26 @@ const fitsOn = (subject: Subject, here: WithRoom): boolean =>
   hasRoom(subject, here) &&
   !failedCheck(hostOf(here.agent, here.room, subject.group.role), subject.context);
 
-const backingKey = (agent: AllocatorAgent): string =>
+/**
+ * The quota checks read only an agent's pool, and its *backing*: how its free room counts for
+ * guarantees.
+ */
+const quotaKeyOf = (agent: AllocatorAgent): string =>
   `${poolOf(agent).name} ${freeBackingOf(agent)}`;
 
-const onePerBacking = memoize((agents: readonly AllocatorAgent[]) =>
-  [...Map.groupBy(agents, backingKey).values()].flatMap((alike) => alike.slice(0, 1)),
+const onePerQuotaKey = memoize((agents: readonly AllocatorAgent[]) =>
+  [...Map.groupBy(agents, quotaKeyOf).values()].flatMap((alike) => alike.slice(0, 1)),
 );
 
 /**
- * Returns where the quota checks allow the task. They treat all agents of one pool and backing
- * alike, except for those with reservations, which are listed by their ids.
+ * Returns where the quota checks allow the task: the ids of agents with reservations, and for all
+ * other agents their `quotaKeyOf`.
  */
 function allowedByQuota({ sources, simulation, group }: Subject): ReadonlySet<string> {
   const { quota, hosts } = simulation;
-  const others = onePerBacking(sources.snapshot().snapshot.agents);
+  const others = onePerQuotaKey(sources.snapshot().snapshot.agents);
   return new Set([
-    ...others.filter((agent) => !quotaVeto(quota, { ...group, agent })).map(backingKey),
+    ...others.filter((agent) => !quotaVeto(quota, { ...group, agent })).map(quotaKeyOf),
     ...hosts
       .filter((host) => !quotaVeto(quota, requestOn(host, group)))
       .map(({ agent }) => agent.id),
@@ -119,6 +129,7 @@ function allowedByQuota({ sources, simulation, group }: Subject): ReadonlySet<st
 /** Returns as text all that the task's rules count beyond a single agent. */
 function ruleCounts({ sources: { world, coming }, group, context }: Subject): string {
   const cluster = new RecordingCluster(world, coming);
+  // The constructor reads the counts, and `cluster` records them.
   void new PlacementRules(groupPlacement(group), cluster);
   const own = world.pods.byIndex('jobUid', group.jobUid).map(taskViewOf);
   const live = own.filter(({ terminal }) => !terminal);

@@ -1,3 +1,16 @@
+/**
+ * Says why tasks wait, without examining every agent for every task. An *obstacle* is what must
+ * change before a task can start, such as a limit or too little room; `obstacleTable.ts` lists them.
+ *
+ * Tasks that all checks treat alike have one *shape*, and share their findings. A finding is checked
+ * again only on the agents that have changed since. There are three uses:
+ * - A workload that writes why it waits calls `read`, and so becomes a *reader*.
+ * - Each pass calls `wake`, which asks the readers whose obstacle has changed for a new report.
+ * - A pass calls `whyHopeless` to skip a search that cannot succeed.
+ *
+ * The *figures* of a report are its counts of agents, such as how many have too little memory.
+ */
+
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
@@ -19,19 +32,22 @@ import type { SchedulerTools } from '../schedulerTools.ts';
 import { AgentChanges } from './agentChanges.ts';
 import { AgentSearch } from './changeLog.ts';
 import type { FixedTasks } from './fixedTasks.ts';
-import { OBSTACLES, type Obstacle, PASSES, type Subject } from './obstacleTable.ts';
+import { GETS_PAST, OBSTACLES, type Obstacle, type Subject } from './obstacleTable.ts';
 import { type ClusterSources, simulateAll, simulateQuota } from './simulate.ts';
 
 /** The findings of a shape start afresh after this time, in case a change was missed. */
 const SAFETY_MS = 300_000;
 /**
- * Every task that starts or ends changes the figures of a report. They are counted again at this
- * many agents per second, over all shapes, and sooner after an agent itself has changed. However
- * many shapes wait, outdated figures last no longer than `reportIntervalMs`.
+ * Every task that starts or ends changes the figures, so they are counted again at a limited pace.
+ * These are the agents counted per second, over all shapes: `rooms` if only free room has changed,
+ * and `agents` if an agent itself has. Outdated figures never last longer than `reportIntervalMs`.
  */
 const RECOUNT_RATE = { rooms: 2_000, agents: 20_000 } as const;
 const MAX_SHAPES = 20_000;
-/** A PodSet reports on at most this many groups. A job's former templates drop out. */
+/**
+ * The most readers of one workload. A PodSet reports on no more groups, and a job's old templates
+ * drop out.
+ */
 const MAX_GROUPS = 20;
 
 interface Options
@@ -45,7 +61,7 @@ export interface Figures extends AgentCount {
   readonly atMs: number;
   readonly versions: { readonly agents: number; readonly rooms: number };
   readonly roles: readonly RoleSpec[];
-  /** `explainWaiting` sets these fields when it first needs them. */
+  /** `explainWaiting` caches its advice in these two fields when it first needs it. */
   canHelp?: (role: string, pool: string) => boolean;
   /** Empty if no Pool would help. */
   helpfulLabel?: string;
@@ -70,11 +86,7 @@ interface Reader {
   countedAtMs?: number;
 }
 
-/**
- * Knows the obstacle of each shape of waiting task. Pending reports and passes read it, and examine
- * only the agents whose changes could remove the obstacle; `obstacleTable.ts` has the table.
- * Guarantees: an obstacle is exact for the snapshot of the last `refresh`. Only figures may be older.
- */
+/** Guarantees: an obstacle is exact for the snapshot of the last `refresh`. Only figures may be older. */
 export class Obstacles {
   readonly #options: Options;
   readonly #changes: AgentChanges;
@@ -82,6 +94,7 @@ export class Obstacles {
   readonly #readers = new Map<string, BoundedMap<string, Reader>>();
   #sources: ClusterSources | undefined;
   #refreshedInCycle: number | undefined;
+  /** The number of shapes that had an obstacle in the last `wake`. */
   #blockedShapes = 0;
   /** The cluster version at which all readers had the right obstacle. */
   #settledAt: string | undefined;
@@ -106,19 +119,24 @@ export class Obstacles {
     this.#refreshedInCycle = allocation.cycles();
     this.#changes.read(gathered.snapshot);
     if (index !== undefined) this.#changes.readTasks(gathered.snapshot, index);
-    return (this.#sources = { world, coming, nowMs: clock.nowMs(), snapshot: () => gathered });
+    this.#sources = { world, coming, nowMs: clock.nowMs(), snapshot: () => gathered };
+    return this.#sources;
   }
 
   /** Returns undefined if one task of the group could start. */
   obstacleOf(group: TaskGroup): Obstacle | undefined {
-    const [findings, subject] = [this.#findingsOf(group), this.#subjectOf(group)];
-    return OBSTACLES.find((obstacle) => !PASSES[obstacle](subject, searchIn(findings, obstacle)));
+    const findings = this.#findingsOf(group);
+    const subject = this.#subjectOf(group);
+    return OBSTACLES.find(
+      (obstacle) => !GETS_PAST[obstacle](subject, searchIn(findings, obstacle)),
+    );
   }
 
   /** Returns an obstacle that the remedy cannot remove, if there is one. */
   whyHopeless(group: TaskGroup, remedy: Remedy, fixed: FixedTasks): Obstacle | undefined {
-    const [findings, subject] = [this.#findingsOf(group), this.#subjectOf(group)];
-    if (!PASSES.agents(subject, searchIn(findings, 'agents'))) return 'agents';
+    const findings = this.#findingsOf(group);
+    const subject = this.#subjectOf(group);
+    if (!GETS_PAST.agents(subject, searchIn(findings, 'agents'))) return 'agents';
     if (fixed.fillLimit(subject)) return 'limit';
     return fixed.fillAgents(subject, searchIn(findings, remedy)) ? 'room' : undefined;
   }
@@ -163,7 +181,10 @@ export class Obstacles {
     return Math.max(0, ...readers.map(({ countedAtMs = 0 }) => countedAtMs));
   }
 
-  /** Forgets the workloads that no longer wait, and the expired findings, which come first. */
+  /**
+   * Forgets the workloads that no longer wait, and the expired findings. `#byShape` has the oldest
+   * first.
+   */
   prune(): void {
     for (const [shape, findings] of this.#byShape) {
       if (this.#isValid(findings)) break;
@@ -183,12 +204,12 @@ export class Obstacles {
     this.#settledAt = version;
     const byShape = new Map<string, { readonly obstacle: Obstacle | undefined }>();
     for (const reader of [...this.#readers.values()].flatMap((own) => [...own.values()])) {
-      const { group, shown, found } = reader;
+      const { group, shown, found: foundBefore } = reader;
       const { obstacle } = entryOf(byShape, shapeOf(this.sources, group), () => ({
         obstacle: this.obstacleOf(group),
       }));
       reader.found = obstacle;
-      if (obstacle !== found) this.#settledAt = undefined;
+      if (obstacle !== foundBefore) this.#settledAt = undefined;
       else if (obstacle !== shown && obstacle !== undefined) this.#requestReport(group);
       yield;
     }
@@ -223,7 +244,8 @@ export class Obstacles {
   }
 
   #findingsOf(group: TaskGroup): Findings {
-    const [shape, nowMs] = [shapeOf(this.sources, group), this.#options.clock.monotonicMs()];
+    const shape = shapeOf(this.sources, group);
+    const nowMs = this.#options.clock.monotonicMs();
     const known = this.#byShape.get(shape);
     if (known && this.#isValid(known)) return known;
     const findings = { sinceMs: nowMs, searches: new Map(), figures: new Map() };
@@ -247,8 +269,8 @@ const searchIn = ({ searches }: Findings, question: Obstacle | Remedy): AgentSea
   entryOf(searches, question, () => new AgentSearch());
 
 /**
- * Returns the *shape* of a task: a key that is equal for tasks that all checks treat alike. Two
- * workloads share a shape unless a check reads their own Pods, labels, holds or promised quota.
+ * Returns the shape of a task. Two workloads share a shape unless a check reads something that only
+ * one of them has: its own Pods, labels or holds, or quota that is set aside for it.
  */
 function shapeOf(sources: ClusterSources, group: TaskGroup): string {
   const { world, coming, nowMs } = sources;
@@ -258,14 +280,15 @@ function shapeOf(sources: ClusterSources, group: TaskGroup): string {
   const cluster = new CachedCluster(world, coming);
   const refusals = refusalsOf(world.pods.byIndex('jobUid', jobUid).map(taskViewOf), nowMs);
   const refusedBy = [...refusals].flatMap(([agent, { isFresh }]) => (isFresh ? agent : []));
-  const isOwn =
+  const hasOwnShape =
     countsPods ||
     refusedBy.length > 0 ||
     holdersIn(gathered).has(jobKey) ||
     isAvoided(group, cluster);
-  return isOwn ? `${jobUid} ${refusedBy.join()} ${labels} ${needs}` : needs;
+  return hasOwnShape ? `${jobUid} ${refusedBy.join()} ${labels} ${needs}` : needs;
 }
 
+/** Returns the keys of the workloads for which room or quota is set aside. */
 const holdersIn = memoize(
   (gathered: GatheredSnapshot) =>
     new Set([

@@ -46,7 +46,7 @@ export function simulate(
 export const simulateAll = (sources: ClusterSources, group: TaskGroup): Simulation =>
   simulate(sources, group, sources.snapshot().snapshot, { holder: group.jobKey });
 
-/** Models only the agents that matter for a task's quota: they reserve for its top-level role. */
+/** Models only the agents that matter for a task's quota: those with reservations in its top-level role. */
 export function simulateQuota(sources: ClusterSources, group: TaskGroup): Simulation {
   const { snapshot } = sources.snapshot();
   const agents = reservingAmong(snapshot.agents).get(topOf(group.role)) ?? [];

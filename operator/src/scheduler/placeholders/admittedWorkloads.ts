@@ -16,12 +16,17 @@ interface Answer {
 }
 
 /**
- * Polls whether the API server would admit the Pods of waiting workloads. Only placeholders depend
- * on the answers, so a refusal pauses no preemption.
+ * Polls, by dry runs, whether the API server would admit the Pods of waiting workloads, and how many
+ * fit in the ResourceQuotas. Mezzo asks an autoscaler for nodes, with *placeholder* Pods, only for
+ * Pods that could be created. Nothing else depends on these answers, so a refusal pauses no
+ * preemption.
  */
 export class AdmittedWorkloads {
   readonly #options: AdmissionOptions;
-  /** The shape is the workload's key, so placeholders stay while a new template is checked. */
+  /**
+   * Keyed by the workload and not by its template, so placeholders stay while a new template is
+   * checked.
+   */
   readonly #cache: DryRunCache<Answer>;
   /** The free amount of each ResourceQuota entry at its last check, less the launches since. */
   readonly #free = new Map<string, number>();
@@ -37,6 +42,10 @@ export class AdmittedWorkloads {
     return kind === 'unanswered' ? undefined : kind === 'admitted';
   }
 
+  /**
+   * Returns what one Pod of the workload needs of each ResourceQuota entry, and how much of that is
+   * free.
+   */
   chargesOf(key: string): readonly QuotaCharge[] {
     return (this.#answerOf(key)?.charges ?? []).map((charge) => ({
       ...charge,

@@ -32,8 +32,8 @@ export interface HeldRoomInput {
 /**
  * Raises the number of placeholders, the Pods that ask a node autoscaler for room. Some room looks
  * free to an autoscaler although Mezzo keeps it for a guarantee, a reservation, maintenance or
- * a pause of devices. The autoscaler would expect the waiting tasks to fit there, and would add no node. The extra
- * placeholders fill that room.
+ * a pause of devices. The autoscaler would expect the waiting tasks to fit there, and would add no
+ * node. The extra placeholders fill that room.
  *
  * Example: one task of 1 CPU waits, and the only 3 free CPUs are reserved for another role. The
  * demand grows to 4 placeholders, so that one of them needs a new node.
@@ -43,8 +43,10 @@ export function decideHeldRoom(
   input: HeldRoomInput,
 ): readonly NodeDemand[] {
   const free = new Map(input.free);
+  // An autoscaler also sees paused devices as free.
   for (const { id, paused } of input.agents)
     if (paused) free.set(id, add(free.get(id) ?? {}, paused));
+  // The number of further placeholders that `maxPods` allows.
   let spare = demands.reduce((left, { count }) => left - count, input.maxPods);
   let simulations = 0;
   const largest = [...free.values()].reduce(
@@ -55,20 +57,20 @@ export function decideHeldRoom(
     (agent) => CLOSED_BY_MEZZO.has(agent.unschedulableReason) || agent.deviceFaults,
   );
   // A task that no agent can take fills no room, but `crowdedDomains` may apply to it.
-  const sleeps = (group: TaskGroup): boolean =>
+  const needsNoSimulation = (group: TaskGroup): boolean =>
     !hasClosed && spreadRulesOf(group).length === 0 && input.hasNoAgent(group);
   return demands.map((demand) => {
     const hasRoom = (room: Resources) => fits(demand.group.resources, room);
     if (simulations >= MAX_SIMULATIONS || !hasRoom(largest)) return demand;
-    if (sleeps(demand.group) || ![...free.values()].some(hasRoom)) return demand;
+    if (needsNoSimulation(demand.group) || ![...free.values()].some(hasRoom)) return demand;
     simulations += 1;
     const simulation = input.simulate(demand.group);
-    const held = fillFreeRoom(simulation, demand, { free, spare });
-    if (held === undefined) return demand;
-    spare -= held;
+    const extra = fillFreeRoom(simulation, demand, { free, spare });
+    if (extra === undefined) return demand;
+    spare -= extra;
     return {
       ...demand,
-      count: demand.count + held,
+      count: demand.count + extra,
       excluded: crowdedDomains(simulation, demand.group),
     };
   });
@@ -101,7 +103,7 @@ function fillFreeRoom(
   const isUsable = (host: AgentHost): boolean =>
     !failedCheck(host, context) &&
     !quotaVeto(simulation.quota, requestOn(host, group), GUARANTEE_CHECKS);
-  const isHeld = (host: AgentHost): boolean =>
+  const onlyLooksFree = (host: AgentHost): boolean =>
     !isUsable(host) &&
     !failedCheck(
       host,
@@ -110,9 +112,9 @@ function fillFreeRoom(
     );
   const usable = fill(count, isUsable);
   if (usable === count) return undefined;
-  const held = fill(spare, isHeld);
-  for (let step = 0; step < usable + held; step += 1) simulation.undo();
-  return held;
+  const extra = fill(spare, onlyLooksFree);
+  for (let step = 0; step < usable + extra; step += 1) simulation.undo();
+  return extra;
 }
 
 /**

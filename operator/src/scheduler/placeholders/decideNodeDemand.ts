@@ -1,3 +1,9 @@
+/**
+ * Decides for how many waiting tasks Mezzo asks an autoscaler for nodes, and in which pools. Each
+ * task gets one *placeholder* Pod. A new node must not be bought for a task that could not start on
+ * it.
+ */
+
 import { countWhile } from '../../../../common/model/countWhile.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { NodeRequirement } from '../../../../common/model/podPlacement.ts';
@@ -68,7 +74,10 @@ interface DemandFacts {
   readonly choicesOf: (group: TaskGroup) => PoolChoices;
 }
 
-/** A placeholder counts once in the cluster, but in each pool that it names. */
+/**
+ * The use of quotas so far. A placeholder counts once in the cluster's limits, but in each pool that
+ * it names.
+ */
 type Charged = Record<'cluster' | 'pools', QuotaUse>;
 
 /**
@@ -109,7 +118,8 @@ export function decideNodeDemand(
   return divideEvenly(eligible, maxPods);
 }
 
-const multiplied = ({ group, replaced = NO_RESOURCES }: NodeDemand, count: number): TaskGroup => ({
+/** Returns one task that uses as much further quota as `count` tasks of the demand. */
+const asOneTask = ({ group, replaced = NO_RESOURCES }: NodeDemand, count: number): TaskGroup => ({
   ...group,
   resources: times(shortfall(group.resources, replaced), count),
 });
@@ -128,6 +138,7 @@ function withinLimits(
       chargedIn(pool, { ...demand, count }),
       (tasks) => !poolVeto(use.pools, { ...tasks, pool }, LIMIT_CHECKS),
     );
+    // A gang that must run in one pool cannot use a pool that allows less than its minimum.
     return group.gang?.choosesPool && allowed < Math.min(minimum, count) ? 0 : allowed;
   };
   const choices = choicesOf(group);
@@ -151,18 +162,19 @@ function withDemand(use: Charged, demand: NodeDemand, { choicesOf }: DemandFacts
   const { group, count, pools = choicesOf(group).flat() } = demand;
   const charge = (sum: QuotaUse, { name: pool }: PoolChoice): QuotaUse =>
     poolsWithQuota(sum.roles).has(pool)
-      ? withTask(sum, { ...multiplied(chargedIn(pool, demand), count), pool }, 1)
+      ? withTask(sum, { ...asOneTask(chargedIn(pool, demand), count), pool }, 1)
       : sum;
   return {
-    cluster: withTask(use.cluster, multiplied(demand, count), 1),
+    cluster: withTask(use.cluster, asOneTask(demand, count), 1),
     pools: pools.reduce(charge, use.pools),
   };
 }
 
+/** Returns the largest number of the demand's tasks that are allowed together. */
 function countWithin(demand: NodeDemand, isAllowed: (tasks: TaskGroup) => boolean): number {
-  if (isAllowed(multiplied(demand, demand.count))) return demand.count;
+  if (isAllowed(asOneTask(demand, demand.count))) return demand.count;
   const counts = Array.from({ length: demand.count }, (_, at) => at + 1);
-  return countWhile(counts, (count) => isAllowed(multiplied(demand, count)));
+  return countWhile(counts, (count) => isAllowed(asOneTask(demand, count)));
 }
 
 /**

@@ -27,16 +27,21 @@ export interface AgentSize {
 }
 
 /**
- * Returns what each placeholder must request beyond its task. An autoscaler leaves room on a new
- * node only for DaemonSets. If `perAgent` jobs make that node too small, it adds such nodes for ever.
+ * Returns what each placeholder, a Pod that makes an autoscaler add a node, must request beyond its
+ * task. An autoscaler leaves room on a new node only for DaemonSets. If Mezzo's `perAgent` jobs make
+ * that node too small for the task, it adds such nodes for ever.
  *
- * The overhead is added only if an agent shows that this happens. Many small tasks share one node's
- * overhead, and the labels of a future node, which decide its `perAgent` jobs, are unknown.
+ * Example: a task needs 7 CPUs, a node has 8, and `perAgent` jobs take 2. The placeholder asks for 9.
+ *
+ * The overhead is added only if an existing agent shows that this happens. Otherwise it would be too
+ * much, because many small tasks share one node, and the `perAgent` jobs of a future node are
+ * unknown.
  */
 export function decideOverhead(
   { group, count }: NodeDemand,
   sizes: readonly AgentSize[],
 ): Resources {
+  // The members of a gang that must share one node also share its overhead.
   const together =
     labelFor(group.gang?.topologyKey ?? '') === HOSTNAME_LABEL
       ? Math.min(count, minTogetherOf(group))

@@ -16,7 +16,7 @@ export interface PoolAsk {
 }
 
 interface AskFacts {
-  /** The pools that are open to the tasks. */
+  /** The pools that are open to the tasks, in *steps* of equally good pools. The best step is first. */
   readonly choices: PoolChoices;
   readonly count: number;
   /** Returns how many of the tasks the limits of a pool allow. */
@@ -27,8 +27,9 @@ interface AskFacts {
 }
 
 /**
- * Decides in which pools the placeholders of equal tasks ask for nodes. They ask in all open pools,
- * because any one may be sold out. The pools whose fallback time has passed come last.
+ * Decides in which pools the placeholders of equal tasks ask an autoscaler for nodes. They ask in all
+ * open pools, because any one may be sold out. A pool that has brought no node within its
+ * `fallbackSeconds` comes last. A gang that must run in one pool asks one pool after the other.
  * Guarantees: no more placeholders name a pool than its limits allow.
  *
  * Example: 10 tasks may use `h100`, where the limit leaves 4, and then `t4`. Four placeholders ask
@@ -42,35 +43,48 @@ export function decidePoolAsks({ gang }: TaskGroup, facts: AskFacts): readonly P
     .filter((step) => step.length > 0);
   if (open.length === 0) return [];
   const { steps, fromMs } = afterFallback(open, facts);
-  if (!gang?.choosesPool) return overlapping(steps.flat(), facts.count, allowedIn);
+  if (!gang?.choosesPool) return dealPools(steps.flat(), facts.count, allowedIn);
   const tries = gangTries(steps, facts.sinceMs);
-  const pools = tries[Math.floor(Math.max(0, facts.nowMs - fromMs) / GANG_TRY_MS) % tries.length];
+  const pastTries = Math.floor(Math.max(0, facts.nowMs - fromMs) / GANG_TRY_MS);
+  const pools = tries[pastTries % tries.length];
   return pools ? [{ pools, count: Math.min(...pools.map(allowedIn)) }] : [];
 }
 
 /** Moves the steps that have had their time to the end. `fromMs` is when the order last changed. */
 function afterFallback(steps: PoolChoices, { sinceMs, nowMs }: AskFacts) {
-  let [first, fromMs] = [0, sinceMs];
+  let first = 0;
+  let fromMs = sinceMs;
   for (const [at, step] of steps.slice(0, -1).entries()) {
     const untilMs = fromMs + fallbackMsOf(step);
     if (nowMs < untilMs) break;
-    if (untilMs > fromMs) [first, fromMs] = [at + 1, untilMs];
+    if (untilMs > fromMs) {
+      first = at + 1;
+      fromMs = untilMs;
+    }
   }
   return { steps: [...steps.slice(first), ...steps.slice(0, first)], fromMs };
 }
 
-/** Deals the placeholders to the pools in a circle, so that each gets a pool before any gets two. */
-function overlapping(
+/**
+ * Deals each pool to as many placeholders as its limits allow, in a circle: each gets one before any
+ * gets two.
+ */
+function dealPools(
   pools: readonly PoolChoice[],
   wanted: number,
   allowedIn: AskFacts['allowedIn'],
 ): readonly PoolAsk[] {
   if (pools.every((pool) => allowedIn(pool) >= wanted)) return [{ pools, count: wanted }];
-  const lists: PoolChoice[][] = [];
+  const poolsByPlaceholder: PoolChoice[][] = [];
   let dealt = 0;
   for (const pool of pools)
-    for (let left = allowedIn(pool); left > 0; left--) (lists[dealt++ % wanted] ??= []).push(pool);
-  const alike = Map.groupBy(lists, (list) => list.map(({ name }) => name).join());
+    for (let left = allowedIn(pool); left > 0; left--) {
+      const placeholder = dealt % wanted;
+      poolsByPlaceholder[placeholder] ??= [];
+      poolsByPlaceholder[placeholder].push(pool);
+      dealt += 1;
+    }
+  const alike = Map.groupBy(poolsByPlaceholder, (list) => list.map(({ name }) => name).join());
   return Array.from(alike.values(), (same) => ({ pools: same[0] ?? [], count: same.length }));
 }
 

@@ -35,8 +35,13 @@ export interface DemandSources extends Pick<SchedulerTools, 'world' | 'clock'> {
 }
 
 /**
- * Returns the tasks for which new nodes are needed. They come from three sources: the waiting tasks
- * of workloads, the successors that updates cannot place, and the requests of frameworks.
+ * Returns the tasks for which new nodes are needed. Each gets a *placeholder*, a Pod that makes an
+ * autoscaler add a node. They come from three kinds of *applicant*: workloads with waiting tasks,
+ * updates that cannot place their successors, and frameworks.
+ *
+ * `decideNodeDemand` drops the tasks that limits would block anyway. `decideHeldRoom` adds
+ * placeholders to fill the room that only looks free. With `isManagedOnly`, only the gated Pods in
+ * `waiting` count.
  */
 export function gatherNodeDemand(
   sources: DemandSources,
@@ -51,13 +56,13 @@ export function gatherNodeDemand(
       .map((hold) => [holdKey(hold), hold.agent]),
   );
   const heldOn = (task: PendingTask) => held.get(holdKeyFor(task));
-  const hasRoom = (task: PendingTask) => heldOn(task) !== undefined;
+  const hasHold = (task: PendingTask) => heldOn(task) !== undefined;
   const rankOf = ({ demands }: Applicant) =>
     sources.askingOrder.rankOf(demands[0]?.group.jobKey ?? '');
   const applicants = [
     ...workloadApplicants(
       sources,
-      waiting.filter((task) => !hasRoom(task) && admitted.isAdmitted(task.group.jobKey) !== false),
+      waiting.filter((task) => !hasHold(task) && admitted.isAdmitted(task.group.jobKey) !== false),
     ),
     ...(isManagedOnly ? [] : [...updateApplicants(sources), ...frameworkApplicants(sources, held)]),
   ].sort((left, right) => rankOf(left) - rankOf(right));
@@ -70,9 +75,10 @@ export function gatherNodeDemand(
     ...gathered.snapshot,
     allocations: gathered.snapshot.allocations.filter(({ kind }) => kind === 'task'),
   };
+  // The quota that is set aside, except for holds: their tasks are added to `quota` here.
   const kept = ledgerWithoutHolds(gathered);
   const quota = waiting
-    .filter(hasRoom)
+    .filter(hasHold)
     .reduce(
       (use, task) => withTask(use, { ...task.group, agent: heldOn(task) }, 1),
       quotaUseOf(snapshot, kept),

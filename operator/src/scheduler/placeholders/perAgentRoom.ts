@@ -27,8 +27,12 @@ interface Cluster {
 const MAX_REMEMBERED = 1_000;
 
 /**
- * Adds `decideOverhead` to demands. It remembers each overhead until a `perAgent` job changes,
- * because the autoscaler removes the node that was too small, and must not add it again.
+ * Enlarges placeholders, the Pods that make an autoscaler add nodes, by the *overhead* of `perAgent`
+ * jobs. These run on every node, and an autoscaler does not know them, so it may add a node that is
+ * too small for the task (`decideOverhead`).
+ *
+ * Each overhead is remembered until a `perAgent` job changes. The autoscaler removes the node that
+ * showed the overhead, and must not add such a node again.
  */
 export class PerAgentRoom {
   readonly #overheads = new BoundedMap<string, Resources>(MAX_REMEMBERED);
@@ -50,6 +54,10 @@ export class PerAgentRoom {
   }
 }
 
+/**
+ * Groups the agents by the room that they would have without tasks, and by what `perAgent` jobs take
+ * of it.
+ */
 function gatherSizes({ world, snapshot }: Cluster): readonly AgentSize[] {
   const pods = perAgentJobs(world)
     .flatMap(({ metadata }) => world.pods.byIndex('jobUid', metadata.uid ?? ''))
@@ -57,9 +65,10 @@ function gatherSizes({ world, snapshot }: Cluster): readonly AgentSize[] {
   const podsOn = Map.groupBy(pods, (pod) => agentOfPod(pod));
   const { roomOn } = clusterFigures(snapshot);
   const agents = snapshot.agents.flatMap((agent) => {
-    const [node, own] = [world.nodes.get({ name: agent.id }), podsOn.get(agent.id)];
-    if (node === undefined || own === undefined) return [];
-    const parts = [roomOn(agent), ...roomOn(agent).taken];
+    const node = world.nodes.get({ name: agent.id });
+    const perAgentPods = podsOn.get(agent.id);
+    if (node === undefined || perAgentPods === undefined) return [];
+    const freeAndTaken = [roomOn(agent), ...roomOn(agent).taken];
     // A DaemonSet's Pod may count as a task, but it never leaves its room to another.
     const daemons = world.pods
       .byIndex('node', agent.id)
@@ -67,8 +76,8 @@ function gatherSizes({ world, snapshot }: Cluster): readonly AgentSize[] {
     return {
       node: seenNodeOf(node),
       attributes: agent.attributes,
-      room: subtract(resourcesOf(parts), resourcesOf(daemons.map(taskViewOf))),
-      perAgent: resourcesOf(own.map(taskViewOf)),
+      room: subtract(resourcesOf(freeAndTaken), resourcesOf(daemons.map(taskViewOf))),
+      perAgent: resourcesOf(perAgentPods.map(taskViewOf)),
     };
   });
   const bySize = Map.groupBy(agents, ({ room, perAgent }) => JSON.stringify([room, perAgent]));

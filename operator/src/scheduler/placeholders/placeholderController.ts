@@ -4,7 +4,7 @@
  * placeholder has the task's size and placement rules, but never runs. Every second, a pass does
  * the following:
  *
- * 1. `gatherNodeDemand` collects the waiting tasks that have no whole hold, the successors that
+ * 1. `gatherNodeDemand` collects the waiting tasks that lack held room, the successors that
  *    updates cannot place, and the requests of frameworks.
  * 2. `decideNodeDemand` drops the tasks that a new node would not help, such as tasks that would
  *    exceed their role's limit. `decidePoolAsks` chooses the pools in which the others ask.
@@ -16,8 +16,8 @@
  * 5. `AdmittedWorkloads` checks with dry runs that the API server would admit the real Pods. A
  *    workload gets no placeholder until it has been checked once.
  *
- * By default only managed Pods get placeholders (`isManagedOnly`), so that an autoscaler sees what it
- * saw before their namespace had a gate. Those Pods exist, so step 5 is left out, and so are the extra
+ * By default only the gated Pods of guests get placeholders (`isManagedOnly`), so that an autoscaler sees
+ * what it saw without the gate. Those Pods exist, so step 5 is left out, and so are the extra
  * placeholders of step 3.
  *
  * Between passes, each launch deletes one placeholder of its workload (`handOver`).
@@ -73,6 +73,7 @@ interface Options
   readonly podSets: { lackingNodes(): readonly PendingTask[] };
   /** The managed Pods that have lost their gate without a node, or are losing it. */
   readonly unplaced: { list(): readonly Pod[] };
+  /** False while a new leader does not know all waiting tasks yet. */
   readonly knowsWaiting: () => boolean;
 }
 
@@ -153,7 +154,7 @@ export class PlaceholderController implements Controller {
     const all = this.#waiting();
     this.#rotateOwners(all);
     // A Pod that kube-scheduler has tried, or is about to try, asks for its node itself.
-    const asking = new Set(
+    const visibleUids = new Set(
       [...world.pods.byIndex(UNSCHEDULABLE, UNSCHEDULABLE), ...unplaced.list()].map(
         ({ metadata }) => metadata.uid,
       ),
@@ -161,7 +162,7 @@ export class PlaceholderController implements Controller {
     // Most tasks start before their first report, and need no placeholder.
     const dueMs = clock.nowMs() - FIRST_PENDING_REPORT_MS;
     const waiting = all.filter(
-      ({ sinceMs, gatedUid }) => sinceMs <= dueMs && !asking.has(gatedUid),
+      ({ sinceMs, gatedUid }) => sinceMs <= dueMs && !visibleUids.has(gatedUid),
     );
     // A new leader leaves the placeholders of frameworks alone until it knows what these wait for.
     const isUndecided = (pod: Pod): boolean =>
@@ -206,6 +207,10 @@ export class PlaceholderController implements Controller {
     return [...managed, ...podSets.lackingNodes()];
   }
 
+  /**
+   * Lets other workloads ask first if the placeholders of one have long brought it no start, and
+   * reports that.
+   */
   #rotateOwners(waiting: readonly PendingTask[]): void {
     const { scheduler, world, clock, settings } = this.#options;
     const successors = [...scheduler.heldUpdates.values()].flat();

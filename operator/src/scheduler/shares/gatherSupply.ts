@@ -1,3 +1,8 @@
+/**
+ * Computes the *supply* from which fair shares are given: the capacity of the cluster or of one pool,
+ * and the parts of it that reclaim can never take, which are production tasks and reservations.
+ */
+
 import { stableJson } from '../../../../common/model/hash.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
@@ -18,7 +23,10 @@ import type { TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import type { PoolSupply } from '../../sharing/pools/allotment.ts';
 import { type CountedClass, idleClass, sumOfTasks } from '../../sharing/taskClasses.ts';
 
-/** Running tasks, which have a `pool` in a cluster with Pools, or the waiting tasks of a `group`. */
+/**
+ * A number of interchangeable tasks: running ones, with a `pool` if there are Pools, or waiting ones
+ * of a `group`.
+ */
 export interface ClassDemand extends CountedClass {
   readonly group?: TaskGroup;
   readonly tolerations: readonly Toleration[];
@@ -31,7 +39,10 @@ export interface Tasks {
   readonly staying: readonly CountedClass[];
 }
 
-/** The unused part of a reservation cannot be reclaimed, so it counts as a production task. */
+/**
+ * Returns the unused reservations of each role. They cannot be reclaimed, so they count as a
+ * production task.
+ */
 export function idleClasses(
   agents: readonly AllocatorAgent[],
   index: TaskIndex,
@@ -88,19 +99,21 @@ function capacityOf(
 ): Resources {
   const { closed, openTotal } = splitAgents(agents);
   const parts = Array.from(closed.values(), (sameTaints) => {
+    // `taints` is unset for agents that take no task at all.
     const taints = sameTaints[0]?.taints;
     const tolerant = demand.filter(({ tolerations }) => taints && tolerates(tolerations, taints));
     if (isPool && tolerant.length > 0 && tolerant.length === demand.length)
       return totalOf(sameTaints);
-    const stranded = sameTaints
+    const intolerant = sameTaints
       .flatMap(({ id }) => index.stockOn(id).tasks)
       .filter(({ pod }) => !taints || !tolerates(pod.spec.tolerations ?? [], taints));
-    const wanted = [sumOfTasks(tolerant), ...stranded.map(({ resources }) => resources)];
+    const wanted = [sumOfTasks(tolerant), ...intolerant.map(({ resources }) => resources)];
     return min(totalOf(sameTaints), sumOf(wanted));
   });
   return sumOf([openTotal, ...parts]);
 }
 
+/** An agent that is only at its limit of Pods counts as schedulable. */
 const isOpen = ({ schedulable, unschedulableReason }: AllocatorAgent): boolean =>
   schedulable || unschedulableReason === POD_LIMIT;
 

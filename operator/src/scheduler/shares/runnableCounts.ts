@@ -24,8 +24,9 @@ interface Entry {
 }
 
 /**
- * Caches how many tasks of a group would fit in the empty cluster (`roomWhenEmpty`). Groups with
- * the same requirements share an entry. An entry is valid until any agent changes.
+ * Caches how many tasks of a group would fit in the empty cluster (`roomWhenEmpty`), because only
+ * these count as demand for a fair share. Groups with the same requirements share an entry. An entry
+ * is valid until any agent changes.
  */
 export class RunnableCounts {
   readonly #clock: Clock;
@@ -54,8 +55,10 @@ export class RunnableCounts {
       known !== undefined && (known.count < known.countedUpTo || known.countedUpTo >= wanted);
     const second = Math.floor(this.#clock.monotonicMs() / 1000);
     if (this.#budget.second !== second) this.#budget = { second, visits: 0 };
-    if ((isSufficient && known.agents === agents) || this.#budget.visits > MAX_VISITS)
-      return isSufficient ? Math.min(wanted, known.count) : wanted;
+    const isOverBudget = this.#budget.visits > MAX_VISITS;
+    if (isSufficient && (known.agents === agents || isOverBudget))
+      return Math.min(wanted, known.count);
+    if (isOverBudget) return wanted;
     const cluster = this.#allocation.cluster();
     const context = contextAlone(group, cluster);
     const possible = agents.values().filter((agent) => fitsWhenEmpty(agent, context));

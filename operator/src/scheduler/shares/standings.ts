@@ -27,9 +27,10 @@ export interface IndexSources extends Pick<SchedulerTools, 'world' | 'clock' | '
 }
 
 /**
- * Returns a function that reads a task's current tier and priority from the task's workload. A
- * change to the workload therefore applies immediately, even to running tasks. However, a running
- * task never moves into or out of the tier `revocable`, and `TierChanges` must grant any other move.
+ * Returns a function that gives a running task's *standing*: the role, tier, priority and gang by
+ * which it is ranked for eviction. They are read from the task's workload, so a change there applies
+ * at once, even to running tasks. However, a running task never moves into or out of the tier
+ * `revocable`, and `TierChanges` must grant any other move.
  */
 export function standingsIn({ world, workloads }: IndexSources): (task: TaskView) => Standing {
   const byJob = new Map<string, Standing | undefined>();
@@ -70,8 +71,10 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
       tier === 'revocable' ||
       job.tier === 'revocable' ||
       !tierChangesOf({ world, workloads }).grants(task, job.tier);
-    const present = keepsTier ? tier : job.tier;
-    return job.role === role && job.tier === present ? job : { ...job, role, tier: present };
+    const presentTier = keepsTier ? tier : job.tier;
+    return job.role === role && job.tier === presentTier
+      ? job
+      : { ...job, role, tier: presentTier };
   };
 }
 

@@ -14,7 +14,10 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import type { WorkloadSources } from '../records/preemptionRecords.ts';
 import type { Workloads } from '../workload.ts';
 
-/** The running tasks that one job has in one role, and that started in another tier than it has now. */
+/**
+ * A job has changed its tier to `tier`. `sample` is one of its tasks in a role that started in
+ * another tier.
+ */
 interface Change {
   readonly sample: TaskView;
   readonly tier: Tier;
@@ -22,15 +25,22 @@ interface Change {
 }
 
 /**
- * Decides whether running tasks get the changed tier of their job. They get it while they could all
- * start in that tier: their role allows it and, for `production`, they fit in its limits beside the
- * tasks that have it. The change that was seen first goes first.
+ * Decides whether running tasks get the changed tier of their job, so that an edit cannot protect
+ * more tasks than a role's limits allow. They get it while they could all start in that tier: their
+ * role allows it and, for `production`, they fit in its limits beside the tasks that have it. The
+ * change that was seen first goes first.
+ *
+ * Example: a role may use 10 CPUs in `production`, and uses 6. A job with 8 CPUs of preemptible tasks
+ * changes to `production`. Its running tasks stay preemptible.
  */
 class TierChanges {
   readonly #world: World;
   readonly #workloads: Workloads;
   readonly #changes = new Map<string, Change>();
-  /** The tasks that have got `production`. The sums count them in their former tier. */
+  /**
+   * The tasks that were granted `production`. The running sums of use still count them in their
+   * former tier.
+   */
   #raised: Charge[] = [];
   /** Increases when an answer of `grants` no longer holds. */
   version = 0;
@@ -45,7 +55,7 @@ class TierChanges {
     return entryOf(this.#changes, key, () => ({
       sample: task,
       tier,
-      isGranted: this.#grant(task, tier, this.#tasksLike(task)),
+      isGranted: this.#tryToGrant(task, tier, this.#tasksLike(task)),
     })).isGranted;
   }
 
@@ -57,7 +67,7 @@ class TierChanges {
       const isWanted = this.#workloads.get(sample.jobKey ?? '')?.tier === tier;
       const tasks = isWanted ? this.#tasksLike(sample) : [];
       if (tasks.length === 0) this.#changes.delete(key);
-      change.isGranted = tasks.length > 0 && this.#grant(sample, tier, tasks);
+      change.isGranted = tasks.length > 0 && this.#tryToGrant(sample, tier, tasks);
       if (change.isGranted !== isGranted) this.version += 1;
     }
   }
@@ -69,15 +79,16 @@ class TierChanges {
       .filter((task) => task.role === role && task.tier === tier);
   }
 
-  #grant({ role, pod }: TaskView, tier: Tier, tasks: readonly TaskView[]): boolean {
+  #tryToGrant({ role, pod }: TaskView, tier: Tier, tasks: readonly TaskView[]): boolean {
     const { roleOf, specs } = gatherRoleTable(this.#world);
     if (!allowsTier(roleOf.get(role), tier)) return false;
     if (tier !== 'production') return true;
-    // An allowance covers no higher tier.
+    // A namespace that may use the role only by an allowance cannot raise its tier.
     const { namespace = '' } = pod.metadata;
     if (decideAccess(gatherTenancy(this.#world), namespace, role) === 'closed') return false;
     const resources = resourcesOf(tasks);
-    // Reserved resources count only in the limits of tiers, and no other use changes.
+    // Only the limits of tiers must be checked, because the role's total use stays the same.
+    // Resources that are marked as `reserved` count only in those limits.
     const charge = { role, tier, resources, reserved: resources };
     const { tiers } = taskTableOf(this.#world.pods).sums;
     const use: LimitUse = {

@@ -117,7 +117,7 @@
 - name: agentsWakeNothing
   bug: a task that no agent can take sleeps on when a known agent changes
   file: scheduler/obstacles/agentChanges.ts
-  text: if (isOther) this.agents.set
+  text: if (isAgentChanged) this.agents.set
   replacement: if (!before || !agent) this.agents.set
   scenario: wakes
   seed: 10

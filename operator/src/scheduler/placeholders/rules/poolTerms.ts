@@ -12,9 +12,13 @@ type Term = readonly NodeRequirement[];
 const MAX_TERMS_PER_POOL = 16;
 
 /**
- * Returns the node selector terms for a new node in one of the pools, in their order. No node has a
- * label with the name of its pool. So the node must have the labels of the pool, and lack a label of
- * each Pool that would take it first.
+ * Returns the node selector terms with which a placeholder Pod asks an autoscaler for a node in one
+ * of the pools, in their order. No node has a label with the name of its pool: it belongs to the
+ * first Pool object that selects it. So the node must have the labels of the wanted pool, and lack a
+ * label of each earlier Pool.
+ *
+ * Example: Pool `gpu` selects `gpu=a, zone=x`, and comes before Pool `spot`, which selects
+ * `spot=true`. The terms for `spot` are `spot=true, gpu!=a` and `spot=true, zone!=x`.
  */
 export const poolTerms = (
   objects: readonly PoolObject[],
@@ -22,10 +26,10 @@ export const poolTerms = (
 ): readonly Term[] =>
   pools
     .flatMap((pool) => termsOf(inPrecedence(objects), pool))
-    .toSorted((left, right) => Number(shunsKarpenter(left)) - Number(shunsKarpenter(right)));
+    .toSorted((left, right) => Number(excludesKarpenter(left)) - Number(excludesKarpenter(right)));
 
-/** Karpenter ignores a Pod whose first term has this requirement. */
-const shunsKarpenter = (term: Term): boolean =>
+/** Karpenter ignores a Pod whose first term has this requirement, so such terms come last. */
+const excludesKarpenter = (term: Term): boolean =>
   term.some(({ key, operator }) => key === 'karpenter.sh/nodepool' && operator === 'DoesNotExist');
 
 function termsOf(objects: readonly PoolObject[], pool: PoolChoice): readonly Term[] {
@@ -37,11 +41,14 @@ function termsOf(objects: readonly PoolObject[], pool: PoolChoice): readonly Ter
     own.push({ key: otherValues.key, operator: 'NotIn', values: otherValues.except });
   let terms: readonly Term[] = [own];
   for (const { metadata, spec } of objects) {
+    // The pools of a Pool object with `byLabel` are named `<Pool>/<value>`.
     if (metadata.name === name.split('/')[0]) break;
+    // A node escapes this earlier Pool if it meets any one of these requirements.
     const escapes = requirementsOf(spec.selector ?? {}, 'NotIn');
     if (spec.byLabel !== undefined) escapes.push({ key: spec.byLabel, operator: 'DoesNotExist' });
     terms = terms.flatMap((term) => withAnyOf(term, escapes, pool));
-    // The first and the last terms avoid all Pools by the same label, which a node is likely to do.
+    // Drop surplus terms from the middle. The first and the last terms escape all Pools by the same
+    // label, which a real node is likely to do.
     terms = terms.toSpliced(MAX_TERMS_PER_POOL / 2, terms.length - MAX_TERMS_PER_POOL);
   }
   // A new node has a new name, and Karpenter ignores a Pod with a requirement on it.
@@ -53,6 +60,10 @@ const requirementsOf = (labels: PoolChoice['selector'], operator: 'In' | 'NotIn'
     ([key, value]): NodeRequirement => ({ key, operator, values: [value] }),
   );
 
+/**
+ * Returns one copy of the term for each escape that the pool's own labels leave possible, unless it
+ * has one.
+ */
 function withAnyOf(term: Term, escapes: Term, { selector }: PoolChoice): readonly Term[] {
   const isFixed = ({ key }: NodeRequirement): boolean => Object.hasOwn(selector, key);
   const isMet = (rule: NodeRequirement): boolean =>
