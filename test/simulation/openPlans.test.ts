@@ -34,17 +34,17 @@ test('a workload behind the front of a backlog has one open plan at a time', asy
   world.service('shop', 'shop', 1, { ...PRODUCTION, cpus: 21 });
   // The room is divided so shortly before the failure that no allocation cycle runs in between.
   await world.clock.advance(failsAtMs - world.clock.nowMs() - 0.5);
-  const during = Reflect.get(OpenPlans.prototype, 'during');
+  const track = Reflect.get(OpenPlans.prototype, 'track');
   const { preemption } = world.leader.operator.parts().controllers;
   const [planned, twice] = [new Set<string>(), [] as string[]];
-  jest.spyOn(OpenPlans.prototype, 'during').mockImplementation(async function (
+  jest.spyOn(OpenPlans.prototype, 'track').mockImplementation(async function (
     this: OpenPlans,
     ...args
   ) {
     const key = args[1][0]?.jobKey ?? '';
     if (this.has(key)) twice.push(key);
     if (key.includes('/web-')) planned.add(key);
-    const committed = await during.apply(this, args);
+    const committed = await track.apply(this, args);
     // A pass comes before the next allocation cycle, as when the cycles rest under load.
     if (committed.isOutdated && key.endsWith('/web-0'))
       void preemption.consider(new Set(['web', 'shop']));

@@ -415,7 +415,9 @@ describe('instances that cannot run', () => {
     await runAll('stuck-0', 'vip');
     await clock.advance(2_000);
     const woken = new Set<string>();
-    operator.set.preemption.wakes.subscribe((role) => woken.add(role));
+    operator.set.preemption.wakes.subscribe(
+      (wake) => wake.kind === 'search' && woken.add(wake.role),
+    );
     await expect(operator.set.preemption.consider()).rejects.toThrow('denied by a webhook');
     await operator.set.preemption.consider(woken);
     expect(records()).toHaveLength(1);

@@ -28,7 +28,7 @@ export async function commitPlan(tools: PlanTools, pass: Pass, plan: Plan): Prom
   tools.scheduler.backlogs.leave(rooms[0].jobKey);
   const forget = pace.note(reclaimedBy(plan.planned));
   pass.dropState();
-  return await openPlans.during(plan, rooms, async (isValid) => {
+  return await openPlans.track(plan, rooms, async (isValid) => {
     const storing = holds.assumed.during(rooms, () => commit(tools, plan, isValid));
     const committed = await pass.call(storing.finally(forget));
     pace.note(reclaimedBy(committed.stored));

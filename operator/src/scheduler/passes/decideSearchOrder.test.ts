@@ -6,8 +6,8 @@ import { queuesOf } from '../queuesOf.ts';
 import {
   type Contender,
   decideSearchOrder,
+  gangSignatureOf,
   headsFirst,
-  membersOf,
   sortPeers,
   withEssentials,
 } from './decideSearchOrder.ts';
@@ -127,6 +127,8 @@ test('the members of a backlog take its places in the order of their urgency', (
 test('the summary of a gang changes with the number and the needs of its members', () => {
   const gang = (count: number, cpus: number) =>
     withTasks(count, contender('g', { gang: { minCount: 2 }, resources: { cpus } }));
-  expect(new Set([gang(2, 1), gang(2, 1), gang(3, 1), gang(2, 2)].map(membersOf)).size).toBe(3);
-  expect(membersOf(contender('a'))).toBeUndefined();
+  expect(new Set([gang(2, 1), gang(2, 1), gang(3, 1), gang(2, 2)].map(gangSignatureOf)).size).toBe(
+    3,
+  );
+  expect(gangSignatureOf(contender('a'))).toBeUndefined();
 });

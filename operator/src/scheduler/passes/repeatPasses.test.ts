@@ -4,18 +4,19 @@ import { KubeApiError } from '../../../../common/ports/kubeApi.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { Channel } from '../../runtime/controller.ts';
-import { repeatPasses } from './repeatPasses.ts';
+import { repeatPasses, type Wake } from './repeatPasses.ts';
 
 /** `passes` has the roles of each pass, or `all`. */
 function start(decide: (clock: FakeClock) => Promise<void>) {
-  const [clock, wakes, warn] = [new FakeClock(), new Channel(), jest.fn()];
+  const [clock, wakes, warn] = [new FakeClock(), new Channel<Wake>(), jest.fn()];
   const passes: string[] = [];
   const consider = (roles?: ReadonlySet<string>, onDecided?: () => void): Promise<void> => {
     passes.push(roles ? [...roles].join() : 'all');
     return decide(clock).finally(onDecided);
   };
   const stop = repeatPasses({ consider, wakes }, clock, { ...silentLog, warn });
-  return { clock, stop, warn, passes, wake: wakes.send };
+  const wake = (role: string) => wakes.send({ kind: 'search', role });
+  return { clock, stop, warn, passes, wake };
 }
 
 test.each([

@@ -1,36 +1,51 @@
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
-import type { PreemptionController } from './preemptionController.ts';
+import type { Source } from '../../runtime/controller.ts';
 
+/** Asks for a pass now: one that searches for a role, or one that only checks the holds. */
+export type Wake =
+  | { readonly kind: 'search'; readonly role: string }
+  | { readonly kind: 'checkHolds' };
+
+export interface PassRunner {
+  /**
+   * Runs one pass, for `roles` or for all. With an empty set, it only checks the holds. The next pass
+   * may begin at `onDecided`, while the plans of this one are being stored.
+   */
+  consider(roles?: ReadonlySet<string>, onDecided?: () => void): Promise<void>;
+  readonly wakes: Source<Wake>;
+}
+
+/** The time between two passes for all roles. */
 const PAUSE_MS = 1_000;
-/** A woken pass is followed by a rest of this many times its length. */
+/** After a woken pass, the next woken one waits for this many times the length of the first. */
 const REST_FACTOR = 4;
 
 /**
  * Runs one pass at a time, and returns a function that stops the loop. A pass for all roles follows
- * the last one after a pause, because time alone changes what is possible. In between, a wake starts
- * a pass for its role at once. Guarantees: woken passes take at most a fifth of the time.
+ * the last one after a pause, because time alone changes what is possible. In between, a `Wake`
+ * starts a *woken* pass at once. Guarantees: woken passes take at most a fifth of the time.
  */
-export function repeatPasses(
-  preemption: Pick<PreemptionController, 'consider' | 'wakes'>,
-  clock: Clock,
-  log: Logger,
-): () => void {
-  let woken = new Set<string>();
-  let [pauseEndMs, restEndMs] = [clock.monotonicMs() + PAUSE_MS, 0];
+export function repeatPasses(preemption: PassRunner, clock: Clock, log: Logger): () => void {
+  /** The roles of the wakes since the last pass began. Unset if there was no wake. */
+  let wokenRoles: Set<string> | undefined;
+  let pauseEndMs = clock.monotonicMs() + PAUSE_MS;
+  let restEndMs = 0;
   let isStopped = false;
-  /** Unset while a pass decides. */
+  /** Cancels the timer of the next pass. Unset while a pass decides. */
   let cancel: CancelTimer | undefined;
   const schedule = (): void => {
-    const atMs = woken.size > 0 ? Math.min(pauseEndMs, restEndMs) : pauseEndMs;
+    const atMs = wokenRoles ? Math.min(pauseEndMs, restEndMs) : pauseEndMs;
     cancel?.();
-    const start = () => pass(atMs < pauseEndMs && clock.monotonicMs() < pauseEndMs);
+    const start = () => pass({ isWoken: atMs < pauseEndMs && clock.monotonicMs() < pauseEndMs });
     if (!isStopped) cancel = clock.setTimer(Math.max(0, atMs - clock.monotonicMs()), start);
   };
-  function pass(isWoken: boolean): void {
-    const [startMs, roles] = [clock.monotonicMs(), isWoken ? woken : undefined];
-    [woken, cancel] = [new Set(), undefined];
+  function pass({ isWoken }: { readonly isWoken: boolean }): void {
+    const startMs = clock.monotonicMs();
+    const roles = isWoken ? wokenRoles : undefined;
+    wokenRoles = undefined;
+    cancel = undefined;
     const onDecided = (): void => {
       const nowMs = clock.monotonicMs();
       if (isWoken) restEndMs = nowMs + REST_FACTOR * (nowMs - startMs);
@@ -42,8 +57,12 @@ export function repeatPasses(
       log[isKubeError(error, 'conflict') ? 'debug' : 'warn']('preemption pass failed', { error });
     });
   }
-  const unsubscribe = preemption.wakes.subscribe((role) => {
-    if (!woken.has(role) && woken.add(role).size === 1 && cancel) schedule();
+  const unsubscribe = preemption.wakes.subscribe((wake) => {
+    const isFirstWake = wokenRoles === undefined;
+    wokenRoles ??= new Set();
+    if (wake.kind === 'search') wokenRoles.add(wake.role);
+    // A pass that is deciding schedules the next one itself.
+    if (isFirstWake && cancel) schedule();
   });
   schedule();
   return () => {

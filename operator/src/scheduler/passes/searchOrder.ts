@@ -2,15 +2,18 @@ import type { Tier } from '../../../../common/model/job.ts';
 import { type Contender, decideSearchOrder, headsFirst, sortPeers } from './decideSearchOrder.ts';
 import type { PlanTools } from './planTools.ts';
 
-/** Remembers the searches of earlier passes, and orders those of the present one. */
+/**
+ * Orders the searches of a pass. A pass has a limit of work and may not reach every waiting group
+ * (`Contender`), so this class remembers who has searched when, and lets the groups take turns.
+ */
 export class SearchOrder {
-  /** For each queue that `queuesOf` names, the last pass in which one of its groups searched. */
-  readonly last = new Map<string, number>();
   readonly #tools: Pick<PlanTools, 'scheduler'>;
   readonly #isPromising: (contender: Contender) => boolean;
-  /** For each tier, the pass that ignores the shares of users. */
-  readonly #rotatesIn = new Map<Tier, number>();
-  #pass = 0;
+  /** For each queue that `queuesOf` names, the last pass in which one of its groups searched. */
+  readonly #lastSearches = new Map<string, number>();
+  /** For each tier, the number of a pass that ignores the shares of users. See `noteCutOff`. */
+  readonly #passIgnoringUsers = new Map<Tier, number>();
+  #passNumber = 0;
 
   constructor(tools: Pick<PlanTools, 'scheduler'>, isPromising: (contender: Contender) => boolean) {
     this.#tools = tools;
@@ -18,30 +21,43 @@ export class SearchOrder {
   }
 
   beginPass(): void {
-    this.#pass += 1;
+    this.#passNumber += 1;
   }
 
-  /** Promising groups go first, so that a backlog does not delay them. */
-  order(contenders: readonly Contender[], tier: Tier): readonly Contender[] {
+  /**
+   * The groups that are likely to get a plan go first, so that many failing ones do not delay them.
+   * Groups of one role, tier and priority are then sorted among themselves, by rank and by user.
+   */
+  sort(contenders: readonly Contender[], tier: Tier): readonly Contender[] {
     const { userShares, backlogs } = this.#tools.scheduler;
-    const parts = Map.groupBy(contenders, this.#isPromising);
-    const rotated = [true, false].flatMap((part) =>
-      decideSearchOrder(parts.get(part) ?? [], this.last),
-    );
-    const ordered = sortPeers(rotated, this.#rotates(tier) ? undefined : userShares());
+    const byIsPromising = Map.groupBy(contenders, this.#isPromising);
+    const inTurns = [
+      ...decideSearchOrder(byIsPromising.get(true) ?? [], this.#lastSearches),
+      ...decideSearchOrder(byIsPromising.get(false) ?? [], this.#lastSearches),
+    ];
+    const ordered = sortPeers(inTurns, this.#ignoresUsers(tier) ? undefined : userShares());
     return headsFirst(ordered, (key) => backlogs.of(key));
   }
 
-  note({ queues }: Contender): void {
-    for (const queue of queues) this.last.set(queue, this.#pass);
+  noteSearch({ queues }: Contender): void {
+    for (const queue of queues) this.#lastSearches.set(queue, this.#passNumber);
   }
 
-  /** While passes cannot reach all groups, every second one rotates, so that no user's searches starve another's. */
+  /**
+   * Notes that this pass has not reached all groups of the tier. The user with the lowest share could
+   * use up every pass with failing searches. So while passes are cut off, every second one ignores users.
+   */
   noteCutOff(tier: Tier): void {
-    if (!this.#rotates(tier)) this.#rotatesIn.set(tier, this.#pass + 1);
+    if (!this.#ignoresUsers(tier)) this.#passIgnoringUsers.set(tier, this.#passNumber + 1);
   }
 
-  #rotates(tier: Tier): boolean {
-    return this.#rotatesIn.get(tier) === this.#pass;
+  /** Forgets the queues in which no group waits any more. */
+  keepOnly(queues: ReadonlySet<string>): void {
+    for (const queue of this.#lastSearches.keys())
+      if (!queues.has(queue)) this.#lastSearches.delete(queue);
+  }
+
+  #ignoresUsers(tier: Tier): boolean {
+    return this.#passIgnoringUsers.get(tier) === this.#passNumber;
   }
 }

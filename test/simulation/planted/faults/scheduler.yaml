@@ -212,7 +212,7 @@
   scenario: training
 - name: protectedVacancyYields
   bug: the room held for the successor of a protected pod yields to work that could never have evicted that pod
-  file: scheduler/passes/yieldingHolds.ts
+  file: scheduler/passes/findYieldingHolds.ts
   text: 'mayDisplace && !holds.successors.isProtected(hold)'
   replacement: mayDisplace
   scenario: untidy-guests

@@ -127,7 +127,7 @@ export class MovePasses {
     const claims = lazy(() => pass.call(gatherMovedClaims(this.#tools, this.#options.readClaims)));
     const maxVisits = pass.visits + MAX_MOVE_VISITS;
     await tryEach(due, async (next) => {
-      if (pass.visits >= maxVisits || !this.#tools.openPlans.admit(next.tasks)) return;
+      if (pass.visits >= maxVisits || !this.#tools.openPlans.requestSearch(next.tasks)) return;
       if (pass.isSliceOver) await pass.yield();
       const { group, sinceMs } = next.tasks[0];
       const nowMs = this.#tools.clock.nowMs();

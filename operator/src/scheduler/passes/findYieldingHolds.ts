@@ -1,0 +1,139 @@
+import { isEssential } from '../../../../common/model/grade.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { entryOf, lazy } from '../../../../common/model/memo.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
+import { holdKey } from '../../capacity/hold.ts';
+import type { Placed } from '../../placement/preemption/forecast.ts';
+import { keepsSuccessorFromTier } from '../../placement/preemption/protection.ts';
+import { booksFor, Rights } from '../../placement/preemption/rights.ts';
+import type { Terms } from '../../placement/preemption/terms.ts';
+import { compareRanks } from '../../sharing/rank.ts';
+import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
+import type { HoldRequest } from '../holds/holdBook.ts';
+import { liveVictims, openPreemptions } from '../records/preemptionRecords.ts';
+import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
+import type { PlanTools } from './planTools.ts';
+
+export interface YieldTerms extends Terms {
+  /**
+   * The victims of the room that the group has found beside all holds, if it has found any. A hold
+   * then yields only if losing it does less harm than one of these evictions.
+   */
+  readonly insteadOf?: readonly TaskView[] | undefined;
+  /** The tasks of an update or a preview, which are not waiting. */
+  readonly imagined?: Parameters<typeof gatherPreemption>[1];
+}
+
+/**
+ * Returns the holds that *yield* to a waiting group: it may take their room. The rule is that a hold
+ * yields to whoever could preempt or reclaim its task if that task ran. Otherwise the task would
+ * start only to be evicted.
+ * Output: `placedFor` gives the task that stands for a hold in the forecast, by `holdKey`. More holds
+ * may yield from `changesAtMs` on.
+ */
+export function findYieldingHolds(
+  tools: PlanTools,
+  state: GatheredState,
+  group: TaskGroup,
+  terms: YieldTerms,
+) {
+  const { holds } = tools;
+  const places = completePlaces(state);
+  const inPlaces = new Map(places.map(({ hold, placed }) => [holdKey(hold), placed]));
+  const placedFor = (key: string) => state.placed.get(key) ?? inPlaces.get(key);
+  const all = [...holds.requests(), ...places.map(({ hold }) => hold)];
+  const victims = terms.insteadOf?.map((victim) => ({
+    rank: state.order.standingOf(victim),
+    isSpare: !isEssential(state.forecast.essentials.judge(victim).grade),
+  }));
+  // With the group's plans in `state`, its role would seem to have its fair share already.
+  const stateBeforePlans = lazy(() =>
+    victims && booksFor(state, group) ? gatherPreemption(tools, terms.imagined) : state,
+  );
+  const rightsByPool = new Map<string, Rights>();
+  const yielding = all.filter((hold) => {
+    const held = placedFor(holdKey(beneficiaryOf(hold)));
+    if (held === undefined || held.group.tier === 'revocable') return false;
+    if (servesOwnMove(tools, hold, group.jobKey)) return false;
+    const pool = poolOf(held.agent).name;
+    const rights = entryOf(rightsByPool, pool, () =>
+      rightsOf(stateBeforePlans(), group, { ...terms, pool }),
+    );
+    // A victim matters more than the hold if it has a higher rank. At equal ranks, it matters more
+    // if it is essential, or if the hold is cheap to give up.
+    const someVictimMattersMore = victims?.some(({ rank, isSpare }) => {
+      const order = compareRanks(rank, held.group);
+      return order === 0 ? !isSpare || isCheap(tools, state, { hold, held }, rights) : order > 0;
+    });
+    if (victims && !someVictimMattersMore) return false;
+    // True if the holder's own role would otherwise lose an essential task.
+    const savesEssential = victims?.some(
+      ({ rank, isSpare }) => !isSpare && rank.role === held.group.role,
+    );
+    // If the hold is for a successor, this is the task that it replaces.
+    const oldTask = savesEssential
+      ? undefined
+      : hold.victims.find((task) => task.jobKey === hold.jobKey);
+    const mayDisplace =
+      rights.mayDisplace(held, { savesEssential }) &&
+      !keepsSuccessorFromTier(state.forecast, group, held, oldTask);
+    return mayDisplace && !holds.successors.isProtected(hold);
+  });
+  state.forecast.visits += all.length;
+  const changesAtMs = Math.min(...rightsByPool.values().map((rights) => rights.changesAtMs));
+  return { yielding, placedFor, changesAtMs };
+}
+
+/**
+ * Returns the instance for whose sake the room is held. A *move* takes running tasks to other agents,
+ * to make room for a waiting instance. Until it stops a task, their new places serve only that instance.
+ */
+export const beneficiaryOf = (hold: HoldRequest) =>
+  hold.purpose.isForWaiter && hold.movesFor ? hold.movesFor : hold;
+
+/**
+ * True for a new place in a move for this job, while the move must still stop a task. To take the
+ * place would abandon the move, so the job would lose the room that it has stopped other tasks for.
+ */
+const servesOwnMove = ({ world, workloads }: PlanTools, { movesFor }: HoldRequest, key: string) =>
+  movesFor?.jobKey === key &&
+  openPreemptions(workloads, key).some(
+    (record) =>
+      record.instance === movesFor.instance && !liveVictims(world, record).every(isLeaving),
+  );
+
+/**
+ * Large tasks and gangs accumulate room in *places*, as other tasks end. Returns the places that have
+ * all their room, or soon will. Those of a gang that runs are left out, because they never yield.
+ */
+export const completePlaces = ({ accumulated, forecast }: GatheredState) =>
+  accumulated.accumulations
+    .filter(({ workload, group }) => !group.gang || forecast.stayingOf(workload.uid).length === 0)
+    .flatMap(({ places, lacking }) => places.filter((place) => !lacking.includes(place)));
+
+/** True if giving up the hold wastes no eviction, or else delays only a spare task. */
+function isCheap(
+  { holds: { successors }, workloads }: PlanTools,
+  { forecast }: GatheredState,
+  { hold, held }: { readonly hold: HoldRequest; readonly held: Placed },
+  rights: Rights,
+): boolean {
+  if (hold.purpose.costsNothing || successors.isUnusable(hold)) return true;
+  if (hold.purpose.startsGang && !workloads.get(hold.jobKey)?.isUpdating)
+    return openPreemptions(workloads, hold.jobKey).length === 0;
+  if (held.group.gang) return false;
+  // A spare task gives way to a guarantee. It gives way to others too if it replaces a task that
+  // another party has evicted, because Mezzo has stopped nothing for that room.
+  if (!rights.isGuaranteed && !successors.followsEviction(hold)) return false;
+  return !isEssential(forecast.essentials.gradeOfWaiting(held.group, { isPlaced: held.isWhole }));
+}
+
+/**
+ * Returns what the group may evict. If too few tasks are borrowed, a guarantee evicts tasks within
+ * their entitlement as a last resort. If the group's victims show that, such holds yield as well.
+ */
+function rightsOf(state: GatheredState, group: TaskGroup, terms: YieldTerms): Rights {
+  const usual = new Rights(state, group, terms);
+  const isEnough = !usual.isGuaranteed || terms.insteadOf?.every((task) => usual.ruleFor(task));
+  return isEnough ? usual : new Rights(state, group, { ...terms, isLastResort: true });
+}

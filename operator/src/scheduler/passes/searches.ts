@@ -1,0 +1,201 @@
+import type { Tier } from '../../../../common/model/job.ts';
+import { isWhole } from '../../capacity/hold.ts';
+import { Rights } from '../../placement/preemption/rights.ts';
+import { FixedTasks } from '../obstacles/fixedTasks.ts';
+import { commitPlan } from './commitPlan.ts';
+import { type Contender, searchKeyOf } from './decideSearchOrder.ts';
+import { divideComingRoom, productionRivals } from './divideComingRoom.ts';
+import { expectReclaims } from './expectReclaims.ts';
+import { preemptingBehind } from './gatherContenders.ts';
+import { gatherPreemption, leavingTasks } from './gatherPreemption.ts';
+import type { MovePasses } from './moves/movePasses.ts';
+import type { Pass } from './pass.ts';
+import { MAX_GROUP_VISITS } from './planRoom.ts';
+import { asksToPreempt, preemptForUpdate } from './proposeVictims.ts';
+import { type SearchParts, searchForGroup } from './searchForGroup.ts';
+
+/**
+ * A pass serves the tiers in this order. One *visit* is the work of examining one agent or task.
+ * `maxVisits` keeps the pass short, and keeps one tier from starving the next. Searches that lead
+ * to plans have `MAX_GROUP_VISITS` more, so many jobs are served as fast as one with many instances.
+ */
+const TIERS = [
+  { tier: 'production', maxVisits: 150_000 },
+  { tier: 'preemptible', maxVisits: 25_000 },
+] as const;
+
+/** The work of one tier in one pass. */
+type Budget = (typeof TIERS)[number] & { visits: number; visitsWithPlans: number };
+
+/** What the searches of one pass share. */
+export interface PassScope {
+  readonly pass: Pass;
+  /** The version of the cluster at which the pass began. */
+  readonly version: number;
+  /** Set if the pass searches only for these roles. */
+  readonly roles: ReadonlySet<string> | undefined;
+}
+
+interface Parts extends SearchParts {
+  /** The workloads that must not search, because the end of a broken preemption is not stored yet. */
+  readonly stillBroken: ReadonlySet<string>;
+  /** Makes room by moving tasks to other agents. Unset if moves are off. */
+  readonly moves: MovePasses | undefined;
+}
+
+/**
+ * Decides which waiting groups (`Contender`) search for room in a pass, and runs their searches in
+ * order until the pass has used up its limit of work.
+ */
+export class Searches {
+  readonly #parts: Parts;
+  /** What the searches so far have left to do. See `FollowUp`. */
+  readonly #movedUp: string[] = [];
+  readonly #delayed: Contender[] = [];
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  async run(scope: PassScope): Promise<void> {
+    const { tools, order, writes, moves } = this.#parts;
+    const { pass, version, roles } = scope;
+    await pass.run(this.#findHopeless(scope));
+    tools.scheduler.nextInLine.noteHolds(() => tools.holds.list());
+    await this.#holdComingRoom(scope);
+    const dueByTier = Map.groupBy(this.#due(scope), ({ tasks }) => tasks[0].group.tier);
+    if (!roles) order.beginPass();
+    for (const limits of TIERS) {
+      const { tier } = limits;
+      const budget = { ...limits, visits: 0, visitsWithPlans: 0 };
+      await this.#serveUpdates(scope, tier);
+      let due = dueByTier.get(tier) ?? [];
+      // When a workload gets a plan, an equal one that has waited behind it may move up. That one
+      // follows in the same pass. Each workload tries moves before it may preempt.
+      do {
+        if (moves) await writes.tolerate(moves.begin(pass, tier, version, writes.addPlan));
+        await this.#searchInOrder(scope, due, budget);
+        due = this.#takeMovedUp(pass);
+      } while (due.length > 0);
+    }
+    await expectReclaims(tools, pass, this.#delayed.splice(0));
+  }
+
+  /** Returns the groups that are due to search, because their last outcome may be outdated. */
+  #due({ pass, version, roles }: PassScope): readonly Contender[] {
+    const hasOffers = this.#parts.tools.allocation.offers().length > 0;
+    return pass
+      .contenders()
+      .filter(({ tasks }) => roles?.has(tasks[0].group.role) ?? true)
+      .filter((contender) => this.#isDue(contender, version, hasOffers));
+  }
+
+  #isDue(contender: Contender, version: number, hasOffers: boolean): boolean {
+    const { tools, outcomes, stillBroken } = this.#parts;
+    const outcome = outcomes.validFor(contender);
+    if (outcome?.version === version && !(outcome.awaitsOffers && hasOffers)) return false;
+    const { jobKey } = contender.tasks[0].group;
+    if (stillBroken.has(jobKey)) return false;
+    // A workload whose Pod the API server has rejected evicts nothing before its next try.
+    return (tools.scheduler.rejectionOf(jobKey)?.retryAtMs ?? 0) <= tools.clock.nowMs();
+  }
+
+  /** Notes for each due group whether it faces an obstacle that no eviction can remove. */
+  *#findHopeless(scope: PassScope): Generator<void, void> {
+    const { obstacles, index } = this.#parts.tools;
+    const { hopeless } = this.#parts.outcomes;
+    const fixed = new FixedTasks(index, ({ deleting }) => deleting);
+    if (!scope.roles) hopeless.clear();
+    for (const contender of this.#due(scope)) {
+      const obstacle = obstacles.whyHopeless(contender.tasks[0].group, 'preemption', fixed);
+      hopeless.set(searchKeyOf(contender), obstacle);
+      yield;
+    }
+  }
+
+  /** Holds the room of terminating tasks for waiting production tasks, unless it is already held. */
+  async #holdComingRoom({ pass, version }: PassScope): Promise<void> {
+    const { tools, outcomes, writes } = this.#parts;
+    const { world, clock, holds, workloads, openPlans } = tools;
+    const requests = holds.requests();
+    const victimsOfHolds = new Set(requests.flatMap(({ victims }) => victims));
+    if (leavingTasks(world, clock.nowMs()).every((task) => victimsOfHolds.has(task))) return;
+    const withOwnRoom = new Set([
+      ...requests.flatMap((request) => (isWhole(request) ? [] : request.jobKey)),
+      ...workloads.accumulating().map(({ key }) => key),
+    ]);
+    const due = pass.contenders().filter((contender) => this.#isDue(contender, version, false));
+    const rivals = productionRivals(due, withOwnRoom).filter(
+      (rival) =>
+        !outcomes.hopeless.get(searchKeyOf(rival)) && !openPlans.has(rival.tasks[0].group.jobKey),
+    );
+    if (rivals.length === 0) return;
+    // The division changes the forecast, so it gets one of its own.
+    const state = gatherPreemption(tools);
+    const queues = [...rivals.map(({ tasks }) => tasks), ...preemptingBehind(tools, rivals)];
+    const needHolds = divideComingRoom(state, queues, tools).filter(({ plan }) => plan.awaitsTasks);
+    for (const planned of Map.groupBy(needHolds, ({ task }) => task.group.jobKey).values())
+      writes.addPlan(commitPlan(tools, pass, { planned, state }));
+  }
+
+  /** Preempts for the successors of the tier's rolling updates. */
+  async #serveUpdates({ pass, roles }: PassScope, tier: Tier): Promise<void> {
+    const { tools, writes } = this.#parts;
+    for (const key of Array.from(tools.scheduler.preemptingUpdates)) {
+      const workload = tools.workloads.get(key);
+      if (workload?.tier !== tier || roles?.has(workload.role) === false) continue;
+      if (!asksToPreempt(tools, workload)) continue;
+      const successors = workload.successors?.map(({ task }) => task) ?? [];
+      if (!tools.openPlans.requestSearch(successors)) continue;
+      writes.addPlan(preemptForUpdate(tools, pass, workload));
+      if (pass.isSliceOver) await pass.yield();
+    }
+  }
+
+  /** Searches for the groups of one tier. Once the budget is used up, the others are skipped. */
+  async #searchInOrder(scope: PassScope, due: readonly Contender[], budget: Budget): Promise<void> {
+    const { outcomes, order, writes } = this.#parts;
+    const { pass } = scope;
+    const visitsAtStart = pass.visits;
+    let lastHadPlan = false;
+    for (const contender of order.sort(due, budget.tier)) {
+      const maxVisits = budget.maxVisits + Math.min(budget.visitsWithPlans, MAX_GROUP_VISITS);
+      if (budget.visits + pass.visits - visitsAtStart >= maxVisits) {
+        order.noteCutOff(budget.tier);
+        break;
+      }
+      // Such a group counts as searched, so that it overtakes no other once its obstacle is gone.
+      if (outcomes.isStillHopeless(contender)) {
+        order.noteSearch(contender);
+        continue;
+      }
+      if (pass.isSliceOver) await pass.yield();
+      // A plan based on an outdated forecast would have to be made again. So read the cluster again
+      // where a plan is likely: for the first promising group, and for a group that follows a plan.
+      const isFirst = budget.visits === 0 && pass.visits === visitsAtStart;
+      if (lastHadPlan || (isFirst && outcomes.isPromising(contender))) pass.refresh();
+      else if (budget.tier === 'preemptible' && pass.hasYielded)
+        await this.#prepareReclaim(pass, contender);
+      const before = { visits: pass.visits, planCount: writes.planCount };
+      const { movedUp, delayed } = await searchForGroup(this.#parts, scope, contender);
+      if (movedUp !== undefined) this.#movedUp.push(movedUp);
+      if (delayed !== undefined) this.#delayed.push(delayed);
+      lastHadPlan = writes.planCount > before.planCount;
+      if (lastHadPlan) budget.visitsWithPlans += pass.visits - before.visits;
+    }
+    budget.visits += pass.visits - visitsAtStart;
+  }
+
+  /** Computes in short steps what the group may reclaim, because the search itself cannot pause. */
+  async #prepareReclaim(pass: Pass, { tasks, stopsNothing = false }: Contender): Promise<void> {
+    const times = { sinceMs: tasks[0].sinceMs, nowMs: this.#parts.tools.clock.nowMs() };
+    await pass.run(Rights.prepare(pass.state(), tasks[0].group, { stopsNothing, times }));
+  }
+
+  #takeMovedUp(pass: Pass): Contender[] {
+    const keys = new Set(this.#movedUp.splice(0));
+    if (keys.size === 0) return [];
+    pass.dropContenders();
+    return pass.contenders().filter(({ tasks }) => keys.has(tasks[0].group.jobKey));
+  }
+}
