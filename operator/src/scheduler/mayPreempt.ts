@@ -14,7 +14,8 @@ export function preemptsFromMs(role: RoleObject | undefined, sinceMs: number): n
 
 /**
  * Whether a successor skips the delays of preemption and reclaim, because its update has waited for
- * them before it stopped the old task. The owner of a guest stops old Pods without asking Mezzo.
+ * them before it stopped the old task. That is not so for a guest, whose owner stops old Pods
+ * without asking Mezzo.
  */
 export const waitsInUpdate = ({ jobKey }: TaskGroup): boolean => !isPodSetKey(jobKey);
 

@@ -3,8 +3,8 @@ import type { TaskGroup } from '../../../common/model/job.ts';
 import { memoize } from '../../../common/model/memo.ts';
 
 /**
- * Returns the keys of the four nested queues in which a group waits. From the outermost, there is
- * one queue per tier, per role, per set of requirements, and per job.
+ * Returns the keys of the four nested queues in which a group waits for a preemption pass to search
+ * for it. From the outermost, there is one queue per tier, per role, per set of requirements, and per job.
  */
 export const queuesOf = memoize((group: TaskGroup): readonly string[] => {
   const { tier, role, priority, resources, constraints, placement, gang, offer, jobKey } = group;

@@ -20,29 +20,14 @@ import type { SchedulerTools } from '../schedulerTools.ts';
 import type { Preemption, Workload } from '../workload.ts';
 import type { RefusedEvictions } from './refusedEvictions.ts';
 
-/** The number of dry runs, or of workloads that lose tasks, that one preemptor has at a time. */
+/** For one preemptor, this many dry runs go on at a time, or this many workloads lose tasks. */
 const CONCURRENCY = 16;
 /**
- * The number of losses in one write. A status lists only the last few. A retry, the journal and a
- * gang that must stop whole read them there, so a write must not push out the one before it.
+ * A *loss* is the entry in a victim's `status.preempted` that says why it was evicted. That list keeps
+ * only `MAX_LOSSES`. One write adds half as many, so that the entries of the write before it stay for
+ * their readers: retries, the journal, and a gang that must stop whole.
  */
 const LOSSES_PER_WRITE = MAX_LOSSES / 2;
-
-/** Tries evictions in concurrent dry runs, and reads each Job once. Errors: as `tryEach`. */
-export async function dryRunEvictions(
-  kube: KubeApi,
-  victims: Iterable<TaskView>,
-  onAnswer: (victim: TaskView, refusal: string | undefined) => unknown,
-): Promise<void> {
-  const jobs = new Map<string, ReturnType<typeof readJobOf>>();
-  const jobOf = (pod: Pod) =>
-    entryOf(jobs, JSON.stringify([pod.metadata.namespace, controllerOf(pod)]), () =>
-      readJobOf(kube, pod),
-    );
-  const ask = async (victim: TaskView) =>
-    void (await onAnswer(victim, await evictionRefusal(kube, victim, jobOf)));
-  await tryEach(victims, ask, CONCURRENCY);
-}
 
 interface Tools extends Omit<SchedulerTools, 'log'> {
   readonly refusedEvictions: RefusedEvictions;
@@ -55,7 +40,7 @@ export interface EvictionOrder {
   readonly victims: readonly TaskView[];
   /** The victims to evict now. */
   readonly due: readonly TaskView[];
-  /** Asked before a loss is recorded. */
+  /** Asked before a loss is recorded. If it returns false, the victim stays. */
   readonly isWanted?: () => boolean;
   /** Asked before each later write, because a pass may end the preemption in the meantime. */
   readonly isWithdrawn?: () => boolean;
@@ -73,9 +58,10 @@ interface Eviction {
 type DueEviction = Eviction & Loss & { readonly why: string };
 
 /**
- * Evicts the victims of one preemptor. All dry runs come first, except those that
- * the plan has just passed. Then the workloads lose their tasks
- * concurrently, and each records a loss before its eviction. A refusal ends its order.
+ * Evicts the victims of one preempting workload:
+ *
+ * 1. Try each eviction in a dry run, unless it has just passed one. A refusal ends its whole order.
+ * 2. For each workload that loses tasks, record the losses in its status, and then evict.
  */
 export class Evictions {
   readonly #tools: Tools;
@@ -94,11 +80,12 @@ export class Evictions {
     const all = orders.flatMap((order) => order.victims.map((task) => ({ order, task })));
     const { world, refusedEvictions } = this.#tools;
     const budgets = new Budgets(world.budgets.list(), new Map());
+    // A recent dry run is enough, unless the Pod's disruption budget has run out.
     for (const { task } of all)
       if (refusedEvictions.isAllowed(task) && budgets.limitOf(task.pod)?.left !== 0)
         this.#allowed.add(task);
     try {
-      await this.#ask(all.filter(({ task }) => !this.#allowed.has(task)));
+      await this.#dryRun(all.filter(({ task }) => !this.#allowed.has(task)));
     } finally {
       const due = orders
         .filter(({ victims }) => victims.every((task) => this.#allowed.has(task)))
@@ -107,12 +94,12 @@ export class Evictions {
     }
   }
 
-  async #ask(evictions: readonly Eviction[]): Promise<void> {
+  async #dryRun(evictions: readonly Eviction[]): Promise<void> {
     const { kube } = this.#tools;
     const byTask = Map.groupBy(evictions, ({ task }) => task);
     await dryRunEvictions(kube, [...byTask.keys()], async (task, refusal) => {
       if (refusal === undefined) return void this.#allowed.add(task);
-      // An interrupted attempt may have left its kill reason.
+      // An interrupted attempt may have annotated the Pod as being stopped. It stays, so undo that.
       if (!task.pod.guest && task.pod.metadata.annotations?.[ANNOTATION.intent] !== undefined)
         await spareTask(kube, task.pod);
       for (const eviction of byTask.get(task) ?? []) this.#refuse(eviction, refusal);
@@ -125,17 +112,16 @@ export class Evictions {
     const budgetOf = (some: readonly Eviction[]) =>
       some.map(({ task }) => budgets.limitOf(task.pod)).find((limit) => limit !== undefined);
     const byWorkload = Map.groupBy(due, ({ task }) => task.jobKey ?? task.key).values();
+    // The workloads under one budget share a queue. Each other workload has its own.
     const queues = Map.groupBy(byWorkload, (own) => budgetOf(own) ?? own).values();
     const work = async (queue: readonly Eviction[]): Promise<void> => {
       const hasBudget = budgetOf(queue) !== undefined;
       const size = hasBudget ? 1 : LOSSES_PER_WRITE;
-      await tryEach(
-        Map.groupBy(queue, (_each, at) => Math.floor(at / size)),
-        async ([at, batch]) => {
-          if (hasBudget && at > 0) await this.#ask(this.#stillDue(batch));
-          await this.#evictBatch(batch);
-        },
-      );
+      const batches = Map.groupBy(queue, (_each, at) => Math.floor(at / size));
+      await tryEach(batches, async ([number, batch]) => {
+        if (hasBudget && number > 0) await this.#dryRun(this.#stillDue(batch));
+        await this.#evictBatch(batch);
+      });
     };
     await tryEach([...queues], (queue) => work(queue.flat()), CONCURRENCY);
   }
@@ -206,4 +192,20 @@ export class Evictions {
     this.#tools.recorder.event(this.#preemptor.object, 'Warning', 'PreemptionBlocked', refusal);
     order.onRefused?.(`needs other victims, because ${refusal}`);
   }
+}
+
+/** Tries evictions in concurrent dry runs. The Job that owns several victims is read once. Errors: as `tryEach`. */
+export async function dryRunEvictions(
+  kube: KubeApi,
+  victims: Iterable<TaskView>,
+  onAnswer: (victim: TaskView, refusal: string | undefined) => unknown,
+): Promise<void> {
+  const jobs = new Map<string, ReturnType<typeof readJobOf>>();
+  const jobOf = (pod: Pod) =>
+    entryOf(jobs, JSON.stringify([pod.metadata.namespace, controllerOf(pod)]), () =>
+      readJobOf(kube, pod),
+    );
+  const ask = async (victim: TaskView) =>
+    void (await onAnswer(victim, await evictionRefusal(kube, victim, jobOf)));
+  await tryEach(victims, ask, CONCURRENCY);
 }

@@ -11,7 +11,7 @@ type Victims = readonly { readonly uid?: string | undefined }[];
  * weight cannot empty a cluster. A new leader counts only the plans that it continues.
  */
 export class ReclaimPace {
-  /** True while the shares lack the demand of a framework. Nothing is reclaimed for them then. */
+  /** True while a new leader does not know yet what a framework wants. The shares may be wrong, so `left` is 0. */
   readonly awaitsDemand: () => boolean;
   readonly #clock: Clock;
   #recent: { readonly atMs: number; readonly victims: Victims }[] = [];

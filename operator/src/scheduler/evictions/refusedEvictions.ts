@@ -9,20 +9,26 @@ import { MAX_DECISION_AGE_MS } from '../records/decideStep.ts';
 export const REFUSAL_MS = 15_000;
 const MAX_REMEMBERED = 10_000;
 
-/** The evictions that the API server has refused, for example because of a webhook, or has just allowed. */
+/**
+ * Remembers the API server's answers to evictions, by the uid of the Pod. After a refusal, for example
+ * by a webhook, searches choose other victims for a while. A dry run that has just passed is not repeated.
+ */
 export class RefusedEvictions {
   readonly #clock: Clock;
   readonly #untilMs = new Map<string, number>();
-  readonly #ever = new BoundedMap<string, string>(MAX_REMEMBERED);
+  readonly #lastRefusal = new BoundedMap<string, string>(MAX_REMEMBERED);
   readonly #allowed: ExpiringCache<true>;
-  #current: EvictionRefusals = { answers: new Map(), wasRefused: (uid) => this.#ever.has(uid) };
+  #current: EvictionRefusals = {
+    answers: new Map(),
+    wasRefused: (uid) => this.#lastRefusal.has(uid),
+  };
 
   constructor(clock: Clock) {
     this.#clock = clock;
     this.#allowed = new ExpiringCache(clock, MAX_REMEMBERED);
   }
 
-  /** Notes a dry run that has passed. The answer lasts as long as the decision that has asked for it. */
+  /** Notes a dry run that has passed. It counts for as long as a plan counts as fresh. */
   allow({ pod: { metadata } }: TaskView): void {
     if (metadata.uid !== undefined) this.#allowed.set(metadata.uid, true, MAX_DECISION_AGE_MS);
   }
@@ -34,14 +40,14 @@ export class RefusedEvictions {
   add({ pod }: TaskView, answer: string): void {
     const { uid = '' } = pod.metadata;
     this.#untilMs.set(uid, this.#clock.monotonicMs() + REFUSAL_MS);
-    this.#ever.set(uid, answer);
+    this.#lastRefusal.set(uid, answer);
     this.#allowed.delete(uid);
     this.#current = { ...this.#current, answers: new Map(this.#current.answers).set(uid, answer) };
   }
 
   /** Describes the last refusal to evict the task, even if that has expired. */
   lastCause({ pod }: TaskView): string | undefined {
-    const answer = this.#ever.get(pod.metadata.uid ?? '');
+    const answer = this.#lastRefusal.get(pod.metadata.uid ?? '');
     return answer && refusalCause(pod, answer);
   }
 

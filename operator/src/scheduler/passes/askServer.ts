@@ -21,10 +21,12 @@ export async function askServer(
 ): Promise<{ readonly agreed: readonly PlannedTask[]; readonly refusal?: string | undefined }> {
   const workload = tools.workloads.get(key);
   if (workload === undefined) return { agreed: [] };
+  // The Pods for which the workload already holds room will be created first.
   const holds = tools.allocation.unspent(tools.holds.requests().filter(servesInstance));
   const held = holds.filter(({ jobKey }) => jobKey === key).length;
   const tasks = planned.map(({ task }) => task);
-  const admitted = planned.slice(0, await tools.scheduler.admittedCount(workload, tasks, held));
+  const admittedCount = await tools.scheduler.admittedCount(workload, tasks, held);
+  const admitted = planned.slice(0, admittedCount);
   const victims = admitted.flatMap(({ plan, askedLater }) =>
     plan.victims.filter((victim) => !askedLater?.includes(victim)),
   );
@@ -56,7 +58,7 @@ function withCreatedVictims(
 
 /**
  * Returns the refusals that arrive within `MAX_WAIT_MS`. The other victims need no answer yet,
- * because they are asked for before the first is evicted.
+ * because they get their dry runs before the first victim is evicted.
  */
 async function refusalsAmong(
   { kube, clock, log, refusedEvictions }: PlanTools,
@@ -64,8 +66,9 @@ async function refusalsAmong(
 ): Promise<ReadonlyMap<TaskView, string>> {
   const refusals = new Map<TaskView, string>();
   let isLate = false;
-  const inTime = victims.values().filter((each) => !isLate && !refusedEvictions.isAllowed(each));
-  const asking = dryRunEvictions(kube, inTime, (victim, answer) => {
+  // This iterator is lazy, so no further dry run begins once the time is over.
+  const toAsk = victims.values().filter((each) => !isLate && !refusedEvictions.isAllowed(each));
+  const asking = dryRunEvictions(kube, toAsk, (victim, answer) => {
     if (answer === undefined) return refusedEvictions.allow(victim);
     refusedEvictions.add(victim, answer);
     refusals.set(victim, refusalCause(victim.pod, answer));

@@ -7,7 +7,8 @@ import { leavingTasks } from './gatherPreemption.ts';
 import type { PlanTools } from './planTools.ts';
 
 /**
- * Detects changes between passes, so that no search is repeated while the cluster stays the same.
+ * Numbers the states of the cluster, so that a preemption pass repeats no search while nothing has
+ * changed. Each input of a search must be in the list in `read`, or a change of it goes unnoticed.
  */
 export class VersionWatch {
   readonly #sources: PlanTools;
@@ -28,6 +29,7 @@ export class VersionWatch {
     const snapshot = shares.refresh();
     const requests = holds.requests();
     const inputs = [
+      // The cluster and its policies. A list stays the same object until it changes.
       world.namespaces.list(),
       snapshot.agents,
       this.#podChanges,
@@ -36,8 +38,11 @@ export class VersionWatch {
       snapshot.roles,
       workloads.version,
       tierChangesOf(this.#sources).version,
+      // The quota that is set aside for coming tasks.
       allocation.snapshot().promises,
+      // Time alone decides whether a terminating task ends soon, or is stuck.
       leavingTasks(world, clock.nowMs()).length,
+      // Each hold: its place, its kind, and whether the needs of its instance are known.
       ...requests.flatMap((request) => [
         `${holdKey(request)}@${request.agent}`,
         request.victims.length,
@@ -51,6 +56,7 @@ export class VersionWatch {
       this.#sources.refusedEvictions.current(),
       this.#sources.openPlans.version,
       hasReclaim(snapshot.roles) && shares.now().entitlements,
+      // The large tasks and gangs for which room is kept.
       ...workloads.keepingRoom().flatMap(({ object, pending }) => [object, pending.length]),
     ];
     if (!isSameList(inputs, this.#inputs)) this.#version += 1;

@@ -17,20 +17,26 @@ import type { Committed, Plan, PlannedTask } from './plan.ts';
 import type { PlanTools } from './planTools.ts';
 
 /**
- * Makes a plan take effect, as far as the API server accepts it in dry runs. It holds the room at
- * once, which sets the workload apart from its backlog, and records the plan in one write. It changes
- * no Pod: the preemption controller evicts the victims later. The pass need not await the result.
+ * Makes the plans for the tasks of one workload take effect. The pass need not await the result.
+ *
+ * 1. Hold the room at once, in memory, so that later searches and new tasks leave it alone.
+ * 2. Ask the API server in dry runs whether it would allow the new Pods and the evictions.
+ * 3. Store what it allows in the workload's status, in one write. A gang is stored whole or not at all.
+ *
+ * It changes no Pod: the preemption controller evicts the victims later.
  */
 export async function commitPlan(tools: PlanTools, pass: Pass, plan: Plan): Promise<Committed> {
   const { openPlans, holds, pace } = tools;
   const rooms = plan.planned.flatMap((entry) => roomsOf(tools, entry));
   if (rooms[0] === undefined) return { stored: [] };
+  // With a hold, the workload is no longer equal to the others with which it has waited.
   tools.scheduler.backlogs.leave(rooms[0].jobKey);
-  const forget = pace.note(reclaimedBy(plan.planned));
+  // All victims count against the limit of reclaims per minute, until it is known which are stored.
+  const uncount = pace.note(reclaimedBy(plan.planned));
   pass.dropState();
   return await openPlans.track(plan, rooms, async (isValid) => {
-    const storing = holds.assumed.during(rooms, () => commit(tools, plan, isValid));
-    const committed = await pass.call(storing.finally(forget));
+    const storing = holds.assumed.during(rooms, () => checkAndStore(tools, plan, isValid));
+    const committed = await pass.call(storing.finally(uncount));
     pace.note(reclaimedBy(committed.stored));
     if (plan.onStored && committed.stored.length > 0)
       await pass.call(plan.onStored(committed.stored));
@@ -43,27 +49,35 @@ const reclaimedBy = (planned: readonly PlannedTask[]) =>
     rule === 'ReclaimFairShare' ? victims.map(({ pod }) => pod.metadata) : [],
   );
 
-async function commit(tools: PlanTools, plan: Plan, isValid: Promise<boolean>): Promise<Committed> {
-  const [{ workloads, clock }, { planned, state, isWhole }] = [tools, plan];
+async function checkAndStore(
+  tools: PlanTools,
+  plan: Plan,
+  isValid: Promise<boolean>,
+): Promise<Committed> {
+  const { workloads, clock } = tools;
+  const { planned, state, isWhole } = plan;
   const jobKey = planned[0]?.task.group.jobKey ?? '';
   const { agreed, refusal } =
     isWhole || planned.some(needsRecord)
       ? await askServer(tools, jobKey, planned)
       : { agreed: planned };
-  if (agreed.length < (isWhole ? planned.length : 1)) return { stored: [], refusal };
+  const minAgreed = isWhole ? planned.length : 1;
+  if (agreed.length < minAgreed) return { stored: [], refusal };
   if (!(await isValid)) return { stored: [], isOutdated: true };
   const workload = workloads.get(jobKey);
   if (workload === undefined) return { stored: [] };
-  const free = isWhole ? MAX_OPEN - workload.records.preemptions.filter(isOpen).length : Infinity;
-  const recorded = inFewRecords(agreed.filter(needsRecord), free);
-  if (recorded.length > free) {
-    const size = `the gang needs more than ${free} records of ${MAX_VICTIMS} victims`;
+  const maxRecords = isWhole
+    ? MAX_OPEN - workload.records.preemptions.filter(isOpen).length
+    : Infinity;
+  const recorded = inFewRecords(agreed.filter(needsRecord), maxRecords);
+  if (recorded.length > maxRecords) {
+    const size = `the gang needs more than ${maxRecords} records of ${MAX_VICTIMS} victims`;
     return { stored: [], refusal: `by its size: ${size}` };
   }
   expectHolds(tools, recorded, isWhole);
   const gathering = isWhole ? startingGang(planned, clock.nowMs()) : undefined;
   if (gathering || recorded.length > 0)
-    await record(tools, workload, { planned: recorded, state }, gathering);
+    await storeRecords(tools, workload, { planned: recorded, state }, gathering);
   const unrecorded = agreed.filter((entry) => !needsRecord(entry));
   // The other members of a gang get their holds from `status.gathering`.
   if (!isWhole) holdComingRoom(tools, unrecorded);
@@ -74,16 +88,15 @@ async function commit(tools: PlanTools, plan: Plan, isValid: Promise<boolean>): 
 }
 
 /**
- * Removes the places of expected members from their records, if the gang `jobKey` has just taken
- * that room. The older record would otherwise get the room back as soon as its Pods exist.
+ * Another gang may keep places for members whose Pods do not exist yet. If the gang `jobKey` has just
+ * taken that room, removes those places from the other gang's record. It would otherwise get the
+ * room back as soon as its Pods exist.
  * Assumes: the forecast contains the members of the gang.
  */
 async function dropTakenPlaces(tools: PlanTools, { planned, state }: Plan, jobKey: string) {
   const agents = new Set(planned.map(({ plan }) => plan.agent.id));
-  for (const [key, taken] of Map.groupBy(
-    state.accumulated.takenOn(agents),
-    (hold) => hold.jobKey,
-  )) {
+  const takenByJob = Map.groupBy(state.accumulated.takenOn(agents), (hold) => hold.jobKey);
+  for (const [key, taken] of takenByJob) {
     const workload = tools.workloads.get(key);
     const former = workload?.records.gathering;
     if (key === jobKey || workload === undefined || former === undefined) continue;
@@ -94,13 +107,14 @@ async function dropTakenPlaces(tools: PlanTools, { planned, state }: Plan, jobKe
   }
 }
 
-/** Holds room that needs no victims. It is not stored. */
+/** Holds room that needs no victims, such as that of terminating tasks. These holds are not stored. */
 export function holdComingRoom(tools: PlanTools, planned: readonly PlannedTask[]): void {
   expectHolds(tools, planned);
   for (const entry of planned) tools.holds.comingRoom.add(requestFor(tools, entry));
   tools.rescind(planned.flatMap(({ plan }) => plan.rescind));
 }
 
+/** Sets the state in which the new holds begin. A task need not wait for a pass to make its hold usable. */
 function expectHolds(tools: PlanTools, planned: readonly PlannedTask[], isWhole = false): void {
   tools.holds.expect(
     planned.map((entry) => ({
@@ -138,12 +152,12 @@ function inFewRecords(planned: readonly PlannedTask[], most: number): readonly P
     const victims = [...(last?.plan.victims ?? []), ...next.plan.victims];
     const rules = [...new Set([...(last?.plan.rules ?? []), ...next.plan.rules])];
     if (last === undefined || victims.length > MAX_VICTIMS) merged.push(next);
-    else merged.splice(-1, 1, { ...last, plan: { ...last.plan, victims, rules } });
+    else merged[merged.length - 1] = { ...last, plan: { ...last.plan, victims, rules } };
   }
   return merged;
 }
 
-/** Returns the room of a task, and the new places of the tasks that move for it. */
+/** Returns the room to hold for a task, and for the running tasks that move to other agents for it. */
 function roomsOf(tools: PlanTools, entry: PlannedTask): readonly PlannedRoom[] {
   const { task, plan, old, move } = entry;
   const own = requestFor(tools, entry);
@@ -156,7 +170,8 @@ function roomsOf(tools: PlanTools, entry: PlannedTask): readonly PlannedRoom[] {
 }
 
 function requestFor({ world }: PlanTools, entry: PlannedTask): HoldRequest {
-  const [{ group, instance }, { agent, quotaRole, victims }] = [entry.task, entry.plan];
+  const { group, instance } = entry.task;
+  const { agent, quotaRole, victims } = entry.plan;
   const { role, tier, jobKey, resources, offer } = group;
   const guard = guardOf(world, group, { agent: agent.id, quotaRole });
   const purpose = needsRecord(entry) ? PURPOSES.plannedPreemption : PURPOSES.comingRoom;
@@ -165,13 +180,14 @@ function requestFor({ world }: PlanTools, entry: PlannedTask): HoldRequest {
 }
 
 /** Stores the plans on the workload in one write. */
-async function record(
+async function storeRecords(
   tools: PlanTools,
   workload: Workload,
   plan: Plan,
   gathering?: StoredAccumulation,
 ) {
-  const [{ planned }, { forecast }] = [plan, plan.state];
+  const { planned } = plan;
+  const { forecast } = plan.state;
   const role = planned[0]?.task.group.role ?? workload.role;
   const held = tools.index.kinds().map(({ rank, resources }) => ({ role: rank.role, resources }));
   const shareBefore = taskShareOf(role, held, [...forecast.agents.values()]);

@@ -20,6 +20,34 @@ import type { PlanTools } from './planTools.ts';
 const MAX_VISITS = 50_000;
 
 /**
+ * Divides the room of terminating tasks among production roles by their shares in its pool. The
+ * allocator cannot do this, because production tasks get holds on the room before it is free.
+ * Output: the plans, which are already entered in the forecast. The caller must create a hold for
+ * each plan that waits for tasks to end.
+ */
+export function divideComingRoom(
+  state: GatheredState,
+  rivals: readonly (readonly PendingTask[])[],
+  { allocation, scheduler }: PlanTools,
+): readonly PlannedTask[] {
+  const { forecast } = state;
+  const users = scheduler.userShares();
+  const byPool = Map.groupBy(
+    forecast.leaving(),
+    ({ agent }) => poolOf(forecast.agents.get(agent)).name,
+  );
+  // Each list has its next task last, so that `pop` removes it.
+  const waiting = rivals.map((tasks) => tasks.toReversed());
+  const maxVisits = forecast.visits + MAX_VISITS;
+  return forecast.pools.flatMap(({ name: pool }) => {
+    const leaving = byPool.get(pool);
+    if (leaving === undefined) return [];
+    const shares = allocation.shareTree(pool);
+    return divideIn(state, waiting, { pool, leaving, shares, users, maxVisits });
+  });
+}
+
+/**
  * Returns the waiting production groups that compete for the room of terminating tasks. The list is
  * empty unless at least two roles compete.
  *
@@ -41,34 +69,7 @@ export function productionRivals(
   return roles.length > 1 ? roles.flat() : [];
 }
 
-/**
- * Divides the room of terminating tasks among production roles by their shares in its pool. The
- * allocator cannot do this, because production tasks get holds on the room before it is free.
- * Output: the plans, which are already entered in the forecast. The caller must create a hold for
- * each plan that waits for tasks to end.
- */
-export function divideComingRoom(
-  state: GatheredState,
-  rivals: readonly (readonly PendingTask[])[],
-  { allocation, scheduler }: PlanTools,
-): readonly PlannedTask[] {
-  const { forecast } = state;
-  const users = scheduler.userShares();
-  const byPool = Map.groupBy(
-    forecast.leaving(),
-    ({ agent }) => poolOf(forecast.agents.get(agent)).name,
-  );
-  const waiting = rivals.map((tasks) => tasks.toReversed());
-  const maxVisits = forecast.visits + MAX_VISITS;
-  return forecast.pools.flatMap(({ name: pool }) => {
-    const leaving = byPool.get(pool);
-    if (leaving === undefined) return [];
-    const shares = allocation.shareTree(pool);
-    return divideIn(state, waiting, { pool, leaving, shares, users, maxVisits });
-  });
-}
-
-interface ComingRoom {
+interface PoolRoom {
   readonly pool: string;
   readonly leaving: readonly TaskView[];
   readonly shares: ShareTree;
@@ -76,11 +77,14 @@ interface ComingRoom {
   readonly maxVisits: number;
 }
 
-/** Divides the room of one pool, and removes the tasks that get a plan from `waiting`. */
+/**
+ * Divides the room of one pool. In each round, the next task of the role with the lowest share gets
+ * a plan without victims. Removes the tasks that get a plan from `waiting`.
+ */
 function divideIn(
   state: GatheredState,
   waiting: readonly PendingTask[][],
-  { pool, leaving, shares, users, maxVisits }: ComingRoom,
+  { pool, leaving, shares, users, maxVisits }: PoolRoom,
 ): readonly PlannedTask[] {
   const { forecast, accumulated } = state;
   const inPool = () =>
@@ -103,6 +107,7 @@ function divideIn(
     users.compare(left.group, right.group) ||
     byUrgency(left, right);
   const planned: PlannedTask[] = [];
+  // The room that large tasks and gangs are accumulating counts as occupied meanwhile.
   accumulated.beside(accumulated.accumulations, () => {
     while (queues.size > 0 && forecast.visits < maxVisits) {
       const queue = [...queues].reduce((first, other) =>
@@ -111,9 +116,12 @@ function divideIn(
       forecast.visits += queues.size;
       const task = nextOf(queue);
       const [plan] = decidePreemption(state, task.group, wanted).plans;
-      if (plan !== undefined) queue.pop();
-      if (plan === undefined || queue.length === 0) queues.delete(queue);
-      if (plan === undefined) continue;
+      if (plan === undefined) {
+        queues.delete(queue);
+        continue;
+      }
+      queue.pop();
+      if (queue.length === 0) queues.delete(queue);
       order.charge(task.group.role, task.group.resources);
       users.charge(task.group);
       planned.push({ task, plan });

@@ -1,3 +1,5 @@
+// What the searches for room need to know about gangs: groups of tasks that can only start together.
+
 import { largestFirst } from '../../../../common/model/gang.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
@@ -7,7 +9,7 @@ import type { GatheredState } from './gatherPreemption.ts';
 
 /**
  * Returns the agents of a workload's members, with one entry per member. A member is a task that
- * keeps running, or an instance that has a whole hold.
+ * keeps running, or an instance for which all its room is held.
  */
 export const membersOf = (
   { forecast, whole }: GatheredState,
@@ -27,11 +29,11 @@ export function inPlanOrder(waiting: readonly PendingTask[]): readonly PendingTa
   if (gang === undefined) return waiting.toSorted(byUrgency);
   const tasks = withOneRank(waiting).toSorted(byUrgency);
   const needed = new Set(tasks.filter(({ isElastic }) => !isElastic).slice(0, gang.minCount));
-  const follows = ({ placement }: TaskGroup) => Math.sign(placement?.podAffinity.length ?? 0);
+  const affinityRank = ({ placement }: TaskGroup) => (placement?.podAffinity.length ? 1 : 0);
   const first = [...Map.groupBy(needed, ({ group }) => group)]
     .sort(
       ([left], [right]) =>
-        follows(left) - follows(right) || largestFirst(left.resources, right.resources),
+        affinityRank(left) - affinityRank(right) || largestFirst(left.resources, right.resources),
     )
     .flatMap(([, alike]) => alike);
   return [...first, ...tasks.filter((task) => !needed.has(task))];

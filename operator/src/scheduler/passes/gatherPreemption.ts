@@ -45,8 +45,10 @@ export interface PreemptionSources extends IndexSources {
 export type GatheredState = PreemptionState & EnteredHolds;
 
 /**
- * Builds the state from which preemptions are decided. In its forecast, terminating tasks count as
- * gone. Each hold counts as a running task, unless the hold can no longer be used.
+ * Builds the state from which preemptions are decided. Its *forecast* is the cluster as it will soon
+ * be: terminating tasks and victims count as gone, and each hold counts as a running task, unless the
+ * hold can no longer be used.
+ * Input: `imagined` describes tasks that do not wait yet, for an update or a what-if question.
  */
 export function gatherPreemption(
   sources: Omit<PreemptionSources, 'holds'> & {
@@ -59,16 +61,18 @@ export function gatherPreemption(
   imagined?: Parameters<Shares['read']>[1],
 ): GatheredState {
   const { world, allocation, clock, holds, workloads, index, possibleAgents } = sources;
-  const [nowMs, refusals] = [clock.nowMs(), sources.refusedEvictions.current()];
+  const nowMs = clock.nowMs();
+  const refusals = sources.refusedEvictions.current();
   const current = sources.shares.refresh();
   const roles = imagined?.roles ?? current.roles;
-  // A question about a job's next tasks must not find them in the forecast already.
+  // If the imagined tasks have a plan that is not stored yet, its holds would count them twice.
   const requests = allocation
     .unspent(holds.requests())
     .filter((request) => !isAssumed(request) || request.jobKey !== imagined?.group.jobKey);
-  const [servedFirst, gathered] = [lazy(sources.scheduler.servedFirst), allocation.snapshot()];
-  // A successor that must preempt needs the quota of its old task, even if that task's agent is
-  // closed and so has no hold for it.
+  const servedFirst = lazy(sources.scheduler.servedFirst);
+  const gathered = allocation.snapshot();
+  // The tasks that count as gone. The old task of a successor that must preempt is not among them:
+  // the successor needs its quota, and no hold keeps that if the old task's agent is closed.
   const ending = leavingTasks(world, nowMs)
     .filter((task) => !(isReplaced(task.pod) && successorOf(task).needsVictims))
     .concat(requests.flatMap((request) => request.victims))
@@ -87,6 +91,7 @@ export function gatherPreemption(
     hasReclaim: hasReclaim(roles),
     hasGuarantees: hasGuarantees(roles),
     keepingRoom: workloads.keepingRoom(),
+    // A workload that keeps losing and reclaiming room is in a *contest*, which protects it a while.
     contestOf(work) {
       const workload = workloads.get(work.jobKey ?? frameworkKeyOf((work as TaskView).pod));
       return workload && contestIn(workload.records);
@@ -121,16 +126,20 @@ export function leavingTasks({ pods }: World, nowMs: number): readonly TaskView[
   });
 }
 
-/** A successor without a hold takes over the quota of its old task, so that task's end frees none. */
+/**
+ * Returns the snapshot for the time after these tasks have ended. The quota that is set aside for a
+ * successor (`promises.starts`) overlaps with that of the old task that it `replaces`. Once that task
+ * is gone, a successor without a hold must count in full, or its quota would seem free.
+ */
 function afterEndOf(tasks: readonly TaskView[], gathered: GatheredSnapshot): GatheredSnapshot {
   const { snapshot, promises } = gathered;
   if (!promises?.starts.some(({ replaces }) => replaces.length > 0)) return gathered;
   const ends = new Set(tasks.map(({ jobKey, agent }) => `${jobKey} ${agent}`));
   const held = new Set(holdsIn(snapshot).map((of) => `${of.heldFor} ${of.holder?.instance}`));
   const starts = promises.starts.map((start) => {
-    const isVacated = start.replaces.some(({ agent }) => ends.has(`${start.jobKey} ${agent}`));
+    const oldTaskEnds = start.replaces.some(({ agent }) => ends.has(`${start.jobKey} ${agent}`));
     const hasHold = held.has(`${start.jobKey} ${start.instance}`);
-    return isVacated && !hasHold ? { ...start, replaces: [] } : start;
+    return oldTaskEnds && !hasHold ? { ...start, replaces: [] } : start;
   });
   return { ...gathered, promises: { ...promises, starts } };
 }
@@ -160,13 +169,13 @@ function quotaOfTasks(
 ): QuotaUse {
   const { agents, sums, roles: actual } = gathered.snapshot;
   // The running sums track preemptible tasks and tiers only while the real roles need them.
-  const needs = [hasReclaim, countsPreemptible, hasTierLimits];
+  const features = [hasReclaim, countsPreemptible, hasTierLimits];
   const ofTasks =
-    sums && needs.every((isNeeded) => isNeeded(roles) === isNeeded(actual))
+    sums && features.every((isUsedBy) => isUsedBy(roles) === isUsedBy(actual))
       ? sums.withoutHolds()
       : { agents, roles, frameworks: [], filters: [], allocations: index.condensed(agents) };
-  // The forecast starts the task of each whole hold. That task may also have a promise as a
-  // successor, and must not count twice.
+  // The forecast has a task for each hold that covers its whole instance. If that task is a successor,
+  // quota is also set aside for it, and it must not count twice.
   const started = new Set(requests.filter(isWhole).map(holdKey));
   const ledger = ledgerWithoutHolds(gathered).filter(
     ({ jobKey, instance }) => instance === undefined || !started.has(holdKey({ jobKey, instance })),

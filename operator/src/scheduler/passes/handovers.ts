@@ -21,10 +21,147 @@ import {
 import { unreserved } from '../../placement/quotaUse.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
-/** Room on one agent, within its reservations and outside them. */
+/** Room on one agent, within its Reservations and outside them. */
 interface Room {
   readonly reserved: Resources;
   readonly shared: Resources;
+}
+
+/** The room that one holder takes over from tasks that leave its agent. */
+interface Handover {
+  /** The task that stands for the hold in the forecast. */
+  readonly holder: Placed;
+  /** The leaving tasks, each cut down to the amounts that pass to the holder. */
+  readonly parts: ChargedTask[];
+  /** The part of the holder's room that `parts` do not cover. */
+  uncovered: Room;
+}
+
+/**
+ * Corrects a double count. A *holder* is a task for which room is held. While it waits for victims
+ * or terminating tasks to leave, `Forecast.quotaNow` charges their room both to them and to the
+ * holder. That is right for limits, but makes the room that is free for guarantees seem too small.
+ *
+ * Example: of 8 CPUs, 4 are kept free for a guarantee, and a victim uses the other 4. Its holder
+ * needs 4 too. Together they seem to use all 8, although the guarantee's room stays free.
+ *
+ * A pass calls `add` for each holder, and asks `allows` about a task that seems to wait for quota.
+ */
+export class Handovers {
+  readonly #forecast: Forecast;
+  /** The victims that run on the agent of their own holder. That holder takes their room first. */
+  readonly #victims: ReadonlySet<TaskView>;
+  /** The handovers that `#use` does not count yet. They are charged only when a check needs them. */
+  readonly #uncharged: Handover[] = [];
+  /** For each leaving task of which a holder has taken a part, the room that remains. */
+  #remaining = new Map<TaskView, Room>();
+  /**
+   * The corrected use of quota, while the leaving tasks still run and after the holders have replaced
+   * them. Unset if no role has a quota.
+   */
+  #use: { readonly before: QuotaUse; readonly after: QuotaUse } | undefined;
+
+  constructor(forecast: Forecast, victims: ReadonlySet<TaskView>) {
+    const { quotaNow } = forecast;
+    this.#victims = victims;
+    this.#forecast = forecast;
+    this.#use = quotaNow && { before: quotaNow, after: quotaNow };
+  }
+
+  /** Returns a copy, for a caller that may take its holders out of the forecast again. */
+  copy(): Handovers {
+    const copy = new Handovers(this.#forecast, this.#victims);
+    copy.#use = this.#use;
+    copy.#remaining = new Map(this.#remaining);
+    for (const handover of this.#uncharged) copy.#uncharged.push(handover);
+    return copy;
+  }
+
+  /**
+   * Notes whose room a holder takes over: first that of its own victims, then free room, and then
+   * that of other tasks that leave its agent. Assumes: the holder is already in the forecast.
+   */
+  add(holder: Placed, victims: readonly TaskView[]): void {
+    const { agent, allocation, group } = holder;
+    const forecast = this.#forecast;
+    const handover: Handover = { holder, parts: [], uncovered: roomOf(allocation) };
+    for (const victim of victims) {
+      if (victim.agent !== agent.id || forecast.handedOver.has(victim)) continue;
+      const part = this.#takeOver(handover, victim, victim.resources);
+      // The forecast needs the part too, in case a search puts the victim back.
+      forecast.handedOver.set(victim, part);
+    }
+    const leaving = this.#use === undefined ? [] : forecast.leavingFrom(agent.id);
+    if (leaving.length > 0) {
+      // The forecast counts the room of leaving tasks as free, and the holder's as used. So if less
+      // is free there than the leaving tasks still offer, the holder is using the difference.
+      const rooms = leaving.map((task) => this.#usableBy(holder, task));
+      const offered = sumOf(rooms.flatMap(({ reserved, shared }) => [reserved, shared]));
+      let lacking = subtract(offered, forecast.hostFor(agent, group).resources);
+      for (const task of leaving) {
+        const isKeptForOwnHolder = this.#victims.has(task) && !forecast.handedOver.has(task);
+        if (isEmpty(lacking) || isKeptForOwnHolder) continue;
+        const part = this.#takeOver(handover, task, lacking);
+        lacking = subtract(lacking, part.resources);
+      }
+    }
+    this.#uncharged.push(handover);
+  }
+
+  /**
+   * True if only the double count makes a task wait for quota: with the corrected use, the guarantees
+   * have enough free room both before and after the handovers.
+   */
+  allows(group: TaskGroup, agent: AllocatorAgent, { yieldsTo }: HoldPurpose): boolean {
+    const request = { ...group, agent };
+    const veto = quotaVeto(this.#forecast.quotaNow, request);
+    if (veto?.code !== 'HeldForGuarantee' || veto.limitOf !== undefined) return false;
+    // Such a hold keeps its room even against a guarantee, so the guarantee gains nothing if the task waits.
+    if (yieldsTo === 'nothing') return true;
+    for (const handover of this.#uncharged.splice(0)) this.#charge(handover);
+    if (this.#use === undefined) return false;
+    const { before, after } = this.#use;
+    return quotaVeto(before, request) === undefined && quotaVeto(after, request) === undefined;
+  }
+
+  /** Moves at most `most` of a leaving task's room into the handover, and returns what has moved. */
+  #takeOver(handover: Handover, task: TaskView, most: Resources) {
+    const { holder, uncovered } = handover;
+    const usable = this.#usableBy(holder, task);
+    const reserved = min(min(usable.reserved, uncovered.reserved), most);
+    const shared = min(min(usable.shared, uncovered.shared), subtract(most, reserved));
+    const part = { resources: add(reserved, shared), reserved };
+    if (!isEmpty(part.resources)) handover.parts.push({ ...task, ...part });
+    handover.uncovered = without(uncovered, part);
+    this.#remaining.set(task, without(this.#remainingOf(task), part));
+    return part;
+  }
+
+  #remainingOf(task: TaskView): Room {
+    return this.#remaining.get(task) ?? roomOf(this.#forecast.charged(task));
+  }
+
+  /** The task's reserved room counts only if the holder may use each Reservation that the task may. */
+  #usableBy({ agent, allocation }: Placed, task: TaskView): Room {
+    const sharesReservations = agent.reservations.every(
+      ({ role }) => !isAllocatableTo(role, task.role) || isAllocatableTo(role, allocation.role),
+    );
+    const remaining = this.#remainingOf(task);
+    return sharesReservations ? remaining : { ...remaining, reserved: NO_RESOURCES };
+  }
+
+  /** Before the handover, the holder pays only for what it adds. After it, the holder replaces the parts. */
+  #charge({ holder: { group, agent, allocation }, parts }: Handover): void {
+    if (this.#use === undefined) return;
+    const task = { ...group, agent: agent.id, reserved: allocation.reserved ?? NO_RESOURCES };
+    const resources = subtract(task.resources, sumOf(parts.map((part) => part.resources)));
+    const reserved = subtract(task.reserved, sumOf(parts.map((part) => part.reserved ?? {})));
+    const withoutParts = parts.reduce((use, part) => withTask(use, part, -1), this.#use.after);
+    this.#use = {
+      before: withTask(this.#use.before, { ...task, resources, reserved }, 1),
+      after: withTask(withoutParts, task, 1),
+    };
+  }
 }
 
 type Amounts = Pick<ChargedTask, 'resources' | 'reserved'>;
@@ -38,106 +175,3 @@ const without = ({ reserved, shared }: Room, part: Amounts): Room => ({
   reserved: subtract(reserved, part.reserved ?? NO_RESOURCES),
   shared: subtract(shared, unreserved(part)),
 });
-
-/**
- * Counts the room that passes from victims and terminating tasks to holders only once.
- * `Forecast.quotaNow` charges it to both. That is right for limits, but makes the room that is free
- * for guarantees seem too small.
- */
-export class Handovers {
-  readonly #forecast: Forecast;
-  /** The victims on the agent of their hold. Other holders get only the room that this hold leaves. */
-  readonly #victims: ReadonlySet<TaskView>;
-  /** The holders are charged only when a check needs them. */
-  readonly #uncharged: (readonly [Placed, readonly ChargedTask[]])[] = [];
-  /** The room of each leaving task that no holder has taken over, once one has taken a part. */
-  #left = new Map<TaskView, Room>();
-  /** The quota use while the victims run, and after their holders have replaced them. */
-  #uses: readonly [QuotaUse, QuotaUse] | undefined;
-
-  constructor(forecast: Forecast, victims: ReadonlySet<TaskView>) {
-    const { quotaNow } = forecast;
-    this.#victims = victims;
-    this.#forecast = forecast;
-    this.#uses = quotaNow && [quotaNow, quotaNow];
-  }
-
-  /** Returns a copy for tasks that may leave the forecast again. */
-  copy(): Handovers {
-    const copy = new Handovers(this.#forecast, this.#victims);
-    copy.#uses = this.#uses;
-    copy.#left = new Map(this.#left);
-    for (const entry of this.#uncharged) copy.#uncharged.push(entry);
-    return copy;
-  }
-
-  /**
-   * The holder takes over the room of its victims. What it still lacks beside the free room comes from
-   * the other tasks that leave its agent. Assumes: the holder is in the forecast.
-   */
-  add(holder: Placed, victims: readonly TaskView[]): void {
-    const [{ agent, allocation, group }, forecast] = [holder, this.#forecast];
-    const parts: ChargedTask[] = [];
-    let rest = roomOf(allocation);
-    const take = (task: TaskView, most: Resources) => {
-      const usable = this.#usableBy(holder, task);
-      const reserved = min(min(usable.reserved, rest.reserved), most);
-      const shared = min(min(usable.shared, rest.shared), subtract(most, reserved));
-      const part = { resources: add(reserved, shared), reserved };
-      if (!isEmpty(part.resources)) parts.push({ ...task, ...part });
-      rest = without(rest, part);
-      this.#left.set(task, without(this.#leftOf(task), part));
-      return part;
-    };
-    for (const victim of victims)
-      if (victim.agent === agent.id && !forecast.handedOver.has(victim))
-        forecast.handedOver.set(victim, take(victim, victim.resources));
-    const leaving = this.#uses === undefined ? [] : forecast.leavingFrom(agent.id);
-    if (leaving.length > 0) {
-      const coming = leaving.map((task) => this.#usableBy(holder, task));
-      let lacking = subtract(
-        sumOf(coming.flatMap(({ reserved, shared }) => [reserved, shared])),
-        forecast.hostFor(agent, group).resources,
-      );
-      for (const task of leaving)
-        if (!isEmpty(lacking) && (!this.#victims.has(task) || forecast.handedOver.has(task)))
-          lacking = subtract(lacking, take(task, lacking).resources);
-    }
-    this.#uncharged.push([holder, parts]);
-  }
-
-  #leftOf(task: TaskView): Room {
-    return this.#left.get(task) ?? roomOf(this.#forecast.charged(task));
-  }
-
-  #usableBy({ agent, allocation }: Placed, task: TaskView): Room {
-    const isForHolderToo = agent.reservations.every(
-      ({ role }) => !isAllocatableTo(role, task.role) || isAllocatableTo(role, allocation.role),
-    );
-    const left = this.#leftOf(task);
-    return isForHolderToo ? left : { ...left, reserved: NO_RESOURCES };
-  }
-
-  /**
-   * True if a task that seems to wait for quota leaves the guarantees enough free room after all, or
-   * if they would not get its held room anyway.
-   */
-  allows(group: TaskGroup, agent: AllocatorAgent, { yieldsTo }: HoldPurpose): boolean {
-    const request = { ...group, agent };
-    const veto = quotaVeto(this.#forecast.quotaNow, request);
-    if (veto?.code !== 'HeldForGuarantee' || veto.limitOf !== undefined) return false;
-    if (yieldsTo === 'nothing') return true;
-    for (const entry of this.#uncharged.splice(0)) this.#charge(...entry);
-    return this.#uses?.every((use) => quotaVeto(use, request) === undefined) === true;
-  }
-
-  #charge({ group, agent, allocation }: Placed, parts: readonly ChargedTask[]): void {
-    if (this.#uses === undefined) return;
-    const task = { ...group, agent: agent.id, reserved: allocation.reserved ?? NO_RESOURCES };
-    const resources = subtract(task.resources, sumOf(parts.map((part) => part.resources)));
-    const reserved = subtract(task.reserved, sumOf(parts.map((part) => part.reserved ?? {})));
-    const after = parts.reduce<QuotaUse>((use, part) => withTask(use, part, -1), this.#uses[1]);
-    const before = withTask(this.#uses[0], { ...task, resources, reserved }, 1);
-    this.#uses = [before, withTask(after, task, 1)];
-  }
-}

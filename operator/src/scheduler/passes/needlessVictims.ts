@@ -1,3 +1,6 @@
+// Room may come free between the plan of a preemption and its evictions, for example while a
+// framework is warned. Before a late eviction, these functions check which victims are still needed.
+
 import type { OfferId } from '../../../../common/model/ids.ts';
 import { holdKey } from '../../capacity/hold.ts';
 import { obstacleAfterGangs, withBrokenGangs } from '../../placement/preemption/brokenGangs.ts';
@@ -18,12 +21,12 @@ import type { PlanTools } from './planTools.ts';
 import { holdsBeside } from './yieldingHolds.ts';
 
 /**
- * Returns the room that these instances would find without an eviction if they gave up their holds
- * now, or undefined if one of them would find none.
+ * Returns the room that the instances for which `isAsked` is true would find without an eviction, if
+ * they gave up their holds now. Returns undefined if one of them would find none.
  *
  * Most tasks simply start in room that comes free, which ends their preemption. But a gang and a
  * successor wait for their held room, and no task adds free room to a hold that still waits.
- * This is the search of a pass, so the next pass does not choose the same victims again.
+ * It searches as a pass does, so the next pass will find that room too, and not the same victims.
  */
 export function roomWithoutVictims(
   tools: PlanTools,
@@ -32,6 +35,7 @@ export function roomWithoutVictims(
 ): readonly PlannedTask[] | undefined {
   const own = tools.holds.allRequests().filter((of) => of.jobKey === key && isAsked(of.instance));
   const state = gatherPreemption({ ...tools, holds: holdsBeside(tools, own, new Set([key])) });
+  // The old task of a successor ends in any case.
   for (const { victims, movedPod } of own)
     for (const old of victims) if (old.pod.metadata.uid === movedPod) expectEnd(state, old);
   const waiting = [...tools.scheduler.front(), ...successors.map(({ task }) => task)].filter(
@@ -40,7 +44,8 @@ export function roomWithoutVictims(
   const [first, ...rest] = inPlanOrder(waiting);
   if (first === undefined) return undefined;
   const found: PlannedTask[] = [];
-  for (const tasks of first.group.gang ? [[first, ...rest] as const] : byGroup(waiting)) {
+  const searches = first.group.gang ? [[first, ...rest] as const] : byGroup(waiting);
+  for (const tasks of searches) {
     const { due, isWhole } = planRoom(tools, state, { tasks, queues: [], displaces: true });
     const isServed = isWhole ? due.length > 0 : due.length === tasks.length;
     if (!isServed || due.some(({ plan }) => plan.victims.length > 0)) return undefined;
@@ -75,9 +80,10 @@ export function spareNeedless(
     const { group, agent } = holder;
     const running = liveVictims(tools.world, record).filter((task) => !isLeaving(task));
     const isOwn = ({ role }: TaskView): boolean => topOf(role) === topOf(group.role);
-    // A reclaim from other roles may be allowed only because victims lower the role's own use.
-    const keepsOwn = record.rule.startsWith('Reclaim') && !running.every(isOwn);
-    const candidates = keepsOwn ? running.filter((task) => !isOwn(task)) : running;
+    // A reclaim from other roles may be allowed only because the victims within the own top-level
+    // role lower its use. Those victims are then not spared.
+    const mustEvictOwn = record.rule.startsWith('Reclaim') && !running.every(isOwn);
+    const candidates = mustEvictOwn ? running.filter((task) => !isOwn(task)) : running;
     const spared: TaskView[] = [];
     for (const tasks of worstFirst(state, candidates)) {
       // One record of a gang may have the victims of several members.
@@ -93,7 +99,7 @@ export function spareNeedless(
   return { records: changed, rescind };
 }
 
-/** The members of a gang stay or go together. */
+/** Sorts victims by the damage of their loss. The members of a gang are one entry, as they go together. */
 function worstFirst({ order }: GatheredState, victims: readonly TaskView[]) {
   const together = Map.groupBy(victims, (task) =>
     order.standingOf(task).gang ? task.jobUid : task,
@@ -104,8 +110,9 @@ function worstFirst({ order }: GatheredState, victims: readonly TaskView[]) {
 }
 
 /**
- * Puts the victims back into the forecast if the holders still fit, and then returns the offers that
- * are in their way.
+ * Puts the victims back into the forecast, which is the cluster after all evictions. If the tasks for
+ * which room is held (`holders`) still fit, returns the offers in their way. Otherwise removes the
+ * victims again, and returns undefined.
  */
 function trySparing(
   state: GatheredState,
@@ -118,6 +125,7 @@ function trySparing(
     forecast.handedOver.delete(task);
     expectEnd(state, task, -1);
   }
+  // To spare members of a gang is useless if the gang stops anyway, as it loses other members.
   const isSpared =
     withBrokenGangs(state, victims).length === victims.length &&
     holders.every((placed) => {

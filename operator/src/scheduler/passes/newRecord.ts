@@ -15,34 +15,15 @@ import { warningMsOf } from './frameworks/evictionWarnings.ts';
 import type { PlannedTask } from './plan.ts';
 import type { PlanTools } from './planTools.ts';
 
-/** Returns the time by which a task will have ended if it is evicted now. */
-export const endOf = ({ pod }: TaskView, nowMs: number): number =>
-  timeOf(pod.metadata.deletionTimestamp) ?? nowMs + graceMsOf(pod);
-
-/**
- * True if `task` is a gated Pod, and the record is an abandoned preemption for the same instance.
- * Such a record counts as an earlier attempt for `task`. The Pod names may differ, because the
- * owner may have replaced the Pod since.
- */
-const isForPredecessor = ({ phase, instance }: Preemption, task: PendingTask): boolean =>
-  task.gatedUid !== undefined && phase === 'Abandoned' && instance === task.instance;
-
-/** Returns the record without these victims. Its message gets the new count, and keeps the rest. */
-export function withoutVictims(record: Preemption, spared: readonly TaskView[]): Preemption {
-  const victims = record.victims.filter(({ pod }) => spared.every(({ key }) => key !== pod));
-  const formerCount = describeVictimCount(record.victims.length);
-  const message = record.message?.replace(formerCount, describeVictimCount(victims.length));
-  return { ...record, victims, ...(message && { message }) };
-}
-
-/** Returns the entry of `status.preemptions` for a plan. */
+/** Returns the entry of `status.preemptions` that stores the plan for one waiting task. */
 export function newRecord(
   workload: Workload,
   { task, plan }: PlannedTask,
   forecast: Forecast,
   { world, nowMs }: Pick<PlanTools, 'world'> & { readonly nowMs: number },
 ): Preemption {
-  const { agent, victims, rule = victims.length > 0 ? 'TierAboveVictims' : 'NoVictims' } = plan;
+  const { agent, victims } = plan;
+  const rule = plan.rule ?? (victims.length > 0 ? 'TierAboveVictims' : 'NoVictims');
   // A record's id is `<podName>.<attempt>` and may have at most 253 characters, so leave room for
   // the suffix.
   const podName = task.podName.slice(0, 245);
@@ -51,6 +32,7 @@ export function newRecord(
   const attempts = workload.records.preemptions
     .filter((former) => podNameOf(former) === podName || isForPredecessor(former, task))
     .map(attemptOf);
+  // `graceDeadline` is when the last of these tasks will have ended. Quota may come from any agent.
   const awaited = plan.awaitsQuota
     ? forecast.leaving()
     : [...victims, ...forecast.leavingFrom(agent.id)];
@@ -84,4 +66,24 @@ export function newRecord(
       rules,
     ),
   };
+}
+
+/** Returns the time by which a task will have ended if it is evicted now. */
+export const endOf = ({ pod }: TaskView, nowMs: number): number =>
+  timeOf(pod.metadata.deletionTimestamp) ?? nowMs + graceMsOf(pod);
+
+/**
+ * True if `task` is a gated Pod, and the record is an abandoned preemption for the same instance.
+ * Such a record counts as an earlier attempt for `task`. The Pod names may differ, because the
+ * owner may have replaced the Pod since.
+ */
+const isForPredecessor = ({ phase, instance }: Preemption, task: PendingTask): boolean =>
+  task.gatedUid !== undefined && phase === 'Abandoned' && instance === task.instance;
+
+/** Returns the record without these victims. Its message gets the new count, and keeps the rest. */
+export function withoutVictims(record: Preemption, spared: readonly TaskView[]): Preemption {
+  const victims = record.victims.filter(({ pod }) => spared.every(({ key }) => key !== pod));
+  const formerCount = describeVictimCount(record.victims.length);
+  const message = record.message?.replace(formerCount, describeVictimCount(victims.length));
+  return { ...record, victims, ...(message && { message }) };
 }

@@ -1,6 +1,10 @@
 /**
- * A group searches in the partial holds of all its tasks. If only some tasks get a plan, the holds
- * of the others must not be in the way of these plans.
+ * A waiting task may already have a *partial* hold, which covers less than it needs: for example, the
+ * room of the smaller task that it replaces. When a group searches for room, the partial holds of all
+ * its tasks count as free. Afterwards the plans must be matched with those holds.
+ *
+ * Example: two tasks of 3 CPUs hold 2 CPUs each on one agent. If only the first gets a plan, which
+ * uses 3 of these 4 CPUs, the second must give up its hold.
  */
 
 import type { PendingTask } from '../../../../common/model/job.ts';
@@ -15,26 +19,38 @@ import type { PlanTools } from './planTools.ts';
 
 const roomOf = ({ partial }: GatheredState, task: PendingTask) => partial.get(holdKeyFor(task));
 
-/** Takes the partial holds of the tasks out of the forecast. Returns true if there were any. */
+/** Before the search: shows the partial holds of the tasks as free. Returns true if there were any. */
 export function openOwnRoom(state: GatheredState, tasks: readonly PendingTask[]): boolean {
   const rooms = tasks.flatMap((task) => roomOf(state, task) ?? []);
   for (const room of rooms) state.forecast.unplace(room);
   return rooms.length > 0;
 }
 
-/** Orders equal tasks like their plans. A task that holds room on a plan's agent gets that plan. */
+/**
+ * Orders the tasks so that each has the index of its plan, and those without a plan come last. A plan
+ * goes to a task that holds room on its agent, or else to the next of the other tasks.
+ */
 export function inOwnRoom(
   state: GatheredState,
   tasks: readonly PendingTask[],
   plans: readonly PreemptionPlan[],
 ): readonly PendingTask[] {
   const byAgent = Map.groupBy(tasks, (task) => roomOf(state, task)?.agent.id);
-  const holders = plans.map(({ agent }) => byAgent.get(agent.id)?.shift());
+  const holders: (PendingTask | undefined)[] = [];
+  for (const { agent } of plans) holders.push(byAgent.get(agent.id)?.shift());
   const others = tasks.filter((task) => !holders.includes(task));
-  return holders.flatMap((holder) => holder ?? others.splice(0, 1)).concat(others);
+  const withPlans: PendingTask[] = [];
+  for (const holder of holders) {
+    const task = holder ?? others.shift();
+    if (task) withPlans.push(task);
+  }
+  return [...withPlans, ...others];
 }
 
-/** Puts the holds of `unserved` back beside the evicting plans, and returns those that do not fit. */
+/**
+ * Puts the holds of the tasks without a plan (`unserved`) back, and returns the instances whose hold no
+ * longer fits beside the plans. If no plan evicts, no hold has to end, and the result is empty.
+ */
 export function findTakenRoom(
   state: GatheredState,
   unserved: readonly PendingTask[],

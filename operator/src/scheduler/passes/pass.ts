@@ -13,8 +13,13 @@ import type { PlanTools } from './planTools.ts';
 export class Pass {
   readonly #tools: PlanTools;
   readonly #readContenders: () => readonly Contender[];
+  /** `slice` says when it was read, and `changes` how often the index of tasks had changed by then. */
   #state:
-    | { readonly of: GatheredState; readonly slice: number; readonly changes: number }
+    | {
+        readonly value: GatheredState;
+        readonly slice: number | undefined;
+        readonly changes: number;
+      }
     | undefined;
   #contenders: { readonly all: readonly Contender[]; readonly slice: number } | undefined;
   #slice = 0;
@@ -29,11 +34,11 @@ export class Pass {
 
   state(): GatheredState {
     const { index } = this.#tools;
-    if (this.#state?.changes === index.changes) return this.#state.of;
+    if (this.#state?.changes === index.changes) return this.#state.value;
     this.dropState();
-    const of = gatherPreemption(this.#tools);
-    this.#state = { of, slice: this.#slice, changes: index.changes };
-    return of;
+    const value = gatherPreemption(this.#tools);
+    this.#state = { value, slice: this.#slice, changes: index.changes };
+    return value;
   }
 
   /** Awaits calls of the API server, and then forgets all that was read before their answer. */
@@ -52,18 +57,19 @@ export class Pass {
     this.#state = undefined;
   }
 
-  /** Keeps the state for searches that write nothing. */
+  /** Marks the state as outdated. It still serves searches, but a write needs a `refresh` first. */
   ageState(): void {
-    this.#state &&= { ...this.#state, slice: -1 };
+    if (this.#state) this.#state = { ...this.#state, slice: undefined };
   }
 
   /** The number of agents and tasks that all decisions have examined so far. */
   get visits(): number {
-    return this.#formerVisits + (this.#state?.of.forecast.visits ?? 0);
+    return this.#formerVisits + (this.#state?.value.forecast.visits ?? 0);
   }
 
   contenders(): readonly Contender[] {
-    return (this.#contenders ??= { all: this.#readContenders(), slice: this.#slice }).all;
+    this.#contenders ??= { all: this.#readContenders(), slice: this.#slice };
+    return this.#contenders.all;
   }
 
   dropContenders(): void {
@@ -74,8 +80,10 @@ export class Pass {
    * Returns the current version of a contender, or undefined if the contender no longer needs room.
    */
   latest(contender: Contender): Contender | undefined {
-    const [all, queue] = [this.contenders(), contender.queues.at(-1)];
-    return all.includes(contender) ? contender : all.find(({ queues }) => queues.at(-1) === queue);
+    const all = this.contenders();
+    if (all.includes(contender)) return contender;
+    const queue = contender.queues.at(-1);
+    return all.find(({ queues }) => queues.at(-1) === queue);
   }
 
   /** True if other work has run since the state or the contenders were read. */
@@ -108,7 +116,7 @@ export class Pass {
     }
   }
 
-  /** Production tasks wait for the pass, so it does not queue behind reconciles in `SliceBudget`. */
+  /** Ends the slice. Production tasks wait for the pass, so it resumes at once, not after queued reconciles. */
   async yield(): Promise<void> {
     const { clock } = this.#tools;
     await sleep(clock, 0);

@@ -4,17 +4,18 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import type { Preemption } from '../workload.ts';
 import type { GatheredState } from './gatherPreemption.ts';
 
-/** What a pass has decided for the tasks of one workload. */
+/** What a pass has decided for the waiting tasks of one workload: the input of `commitPlan`. */
 export interface Plan {
   readonly planned: readonly PlannedTask[];
   /** The state in which it was decided. */
   readonly state: GatheredState;
   /** True for the missing members of a gang. Either all of them get their room, or none does. */
   readonly isWhole?: boolean;
-  /** Ends the holds whose room the stored tasks take. */
+  /** Called once the plan is stored. It ends the other holds whose room the stored tasks take. */
   readonly onStored?: (stored: readonly PlannedTask[]) => Promise<void>;
 }
 
+/** The result of `commitPlan`. */
 export interface Committed {
   /** The tasks that now have a hold. */
   readonly stored: readonly PlannedTask[];
@@ -24,14 +25,15 @@ export interface Committed {
   readonly isOutdated?: true;
 }
 
+/** One waiting task, with the agent and the victims that were chosen for it. */
 export interface PlannedTask {
   readonly task: PendingTask;
   readonly plan: PreemptionPlan;
   /** The running task that `task` replaces in an update. */
   readonly old?: TaskView;
-  /** The victims whose dry run can succeed only once their replacements are ready. */
+  /** The victims whose eviction gets its dry run later, as it can pass only once their replacements are ready. */
   readonly askedLater?: readonly TaskView[];
-  /** Set if the victims move: the fields in which the record differs from a preemption's. */
+  /** Set if the victims move to other agents: the fields in which the stored record differs from a preemption's. */
   readonly move?: Pick<
     Preemption,
     'rule' | 'victims' | 'moves' | 'readyBy' | 'graceDeadline' | 'message'

@@ -23,13 +23,14 @@ import type { PlanTools } from './planTools.ts';
 import { type SupposedTasks, supposeTasks } from './supposeTasks.ts';
 
 export interface SupposedPreview extends ReclaimPreview {
-  /** The keys of the supposed running tasks that are left once all spare ones have gone. */
+  /** The keys of the essential tasks among `SupposedTasks.running`. */
   readonly essential: ReadonlySet<string>;
 }
 
 /**
- * Returns the tasks that would be evicted if the supposed tasks existed. Assumes that all delays and
- * minimum run times are over. The search ends once it has examined `MAX_GROUP_VISITS` agents and tasks.
+ * Answers a what-if question: returns the tasks that would be evicted if the supposed tasks existed.
+ * Assumes that all delays and minimum run times are over. The search ends once it has examined
+ * `MAX_GROUP_VISITS` agents and tasks. The generator yields so that other work can run in between.
  */
 export function* previewSupposed(
   real: PlanTools,
@@ -42,10 +43,11 @@ export function* previewSupposed(
   const refusedEvictions = { current: () => ({ ...refused, answers }) };
   const state = gatherPreemption({ ...tools, refusedEvictions });
   const preview = yield* searchVictims(tools, state);
-  const stays = (task: TaskView): number => Number(!state.forecast.isGone(task));
+  // Remove the spare tasks one by one, the victims first. The tasks that remain are essential.
+  const position = (task: TaskView): number => (state.forecast.isGone(task) ? 0 : 1);
   const essentials = new Essentials(tools.index.quorums);
   const essential = new Set<string>();
-  for (const task of supposed.running.toSorted((left, right) => stays(left) - stays(right))) {
+  for (const task of supposed.running.toSorted((left, right) => position(left) - position(right))) {
     if (isEssential(essentials.judge(task).grade)) essential.add(task.key);
     else essentials.setRemoved(task, true);
     yield;
@@ -79,7 +81,7 @@ function* searchVictims(tools: PlanTools, state: GatheredState): Generator<void,
 
 /**
  * Returns the waiting tasks as one list per task group or gang, the most urgent list first. Omits a
- * task if it is only assumed, may not preempt or already has a whole hold.
+ * task that may not preempt, whose room is held, or that Mezzo only assumes a framework to want.
  */
 function waitingGroups({ world, scheduler, waiting }: PlanTools, { whole }: GatheredState) {
   const roleOf = gatherRoles(world);
@@ -97,6 +99,7 @@ function waitingGroups({ world, scheduler, waiting }: PlanTools, { whole }: Gath
   return Array.from(groups.values(), inPlanOrder);
 }
 
+/** Returns the plans for one group or gang, and enters them in the forecast for the next group. */
 function plansFor(
   tools: PlanTools,
   state: GatheredState,
@@ -106,19 +109,20 @@ function plansFor(
   if (!hasVictims(state, group).now) return [];
   const tasks = withoutPlace(waiting, state.accumulated.of(group.jobKey));
   openOwnRoom(state, tasks);
-  const first = wantedOf(tools, state, group, tasks);
+  const minimum = wantedOf(tools, state, group, tasks);
   return state.accumulated.beside(splitAccumulations(tools, state, group).kept, () => {
-    const singly = (some: readonly PendingTask[], scope = {}) =>
+    const planOneByOne = (some: readonly PendingTask[], scope = {}) =>
       byGroup(some).flatMap((alike) => {
         const wanted = { ...scope, tasks: alike.length, maxVisits: MAX_GROUP_VISITS };
         return decidePreemption(state, alike[0].group, wanted).plans;
       });
-    if (first.whole === undefined) return singly(tasks);
-    const members = decidePreemption(state, group, first).plans;
+    if (minimum.whole === undefined) return planOneByOne(tasks);
+    // A gang first places its minimum together. The others follow in the same topology domain.
+    const members = decidePreemption(state, group, minimum).plans;
     if (members.length === 0) return [];
-    const started = { ...first.whole, members: members.map(({ agent }) => agent.id) };
+    const started = { ...minimum.whole, members: members.map(({ agent }) => agent.id) };
     const [domain = []] = domainsOf(state.forecast, [...state.forecast.agents.values()], started);
     const agents = new Set(domain.map(({ id }) => id));
-    return [...members, ...singly(tasks.slice(members.length), { agents })];
+    return [...members, ...planOneByOne(tasks.slice(members.length), { agents })];
   });
 }

@@ -1,3 +1,6 @@
+// Answers questions about room with the search of a preemption pass, on a state of their own. They
+// store no plan, and hold no room.
+
 import { batchesOf } from '../../../../common/model/gang.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
@@ -26,7 +29,8 @@ export function hasRoomFor(
   waiting: readonly PendingTask[],
   stopped: readonly TaskView[],
 ): boolean {
-  const [{ group }, state] = [waiting[0] as PendingTask, gatherPreemption(tools)];
+  const { group } = waiting[0] as PendingTask;
+  const state = gatherPreemption(tools);
   expectEnds(state, stopped);
   const members = membersOf(state, group);
   const tasks = Math.max(1, (group.gang?.minCount ?? 0) - members.length);
@@ -39,7 +43,8 @@ export function hasRoomFor(
 }
 
 function findsFreeRoom(tools: PlanTools, state: GatheredState, group: TaskGroup, wanted: Wanted) {
-  releaseOwnParts(state, group, wanted.tasks);
+  releaseOwnPartialHolds(state, group, wanted.tasks);
+  // The room that other large tasks and gangs have accumulated counts as occupied.
   const { kept } = splitAccumulations(tools, state, group);
   const search = () => decidePreemption(state, group, { ...wanted, stopsNothing: true });
   return state.accumulated.beside(kept, search).plans.length > 0;
@@ -57,7 +62,7 @@ function expectEnds(state: GatheredState, stopped: readonly TaskView[]): void {
  * Removes the workload's partial holds from the forecast, so that its new tasks can use that room.
  * The parameter `tasks` limits how many holds are removed.
  */
-function releaseOwnParts(
+function releaseOwnPartialHolds(
   { forecast, partial }: GatheredState,
   { jobKey }: TaskGroup,
   tasks: number,
@@ -66,14 +71,17 @@ function releaseOwnParts(
   for (const placed of own.slice(0, tasks)) forecast.unplace(placed);
 }
 
-/** What the rest of a manifest does before a group searches for room. */
+/** In a what-if question, the tasks that the other objects of the manifest start and stop first. */
 export interface Supposed
   extends Pick<NonNullable<Parameters<typeof gatherPreemption>[1]>, 'others' | 'roles'> {
   readonly started?: readonly { readonly group: TaskGroup; readonly agent: AgentId }[];
   readonly stopped?: readonly TaskView[];
 }
 
-/** Returns the preemption plans that a pass would make for a group's tasks. Changes nothing. */
+/**
+ * Returns the preemption plans that a pass would make for `tasks` tasks of a group.
+ * Input: each agent in `besides` is assumed to start one more task of the group first.
+ */
 export function proposeRoom(
   tools: PlanTools,
   group: TaskGroup,
@@ -83,7 +91,7 @@ export function proposeRoom(
   const imagined = { ...rest, group, tasks: besides.length + tasks };
   const { found, yielding } = searchWithYielding(tools, { imagined }, (state, displaces) => {
     const { forecast } = state;
-    releaseOwnParts(state, group, imagined.tasks);
+    releaseOwnPartialHolds(state, group, imagined.tasks);
     expectEnds(state, stopped);
     for (const start of [...started, ...besides.map((agent) => ({ group, agent }))]) {
       const agent = forecast.agents.get(start.agent);

@@ -1,3 +1,6 @@
+// Finds victims for the successors of a rolling update, while the old tasks still run. The update
+// first asks what it could get (`proposeVictims`), and a pass then stores the plans (`preemptForUpdate`).
+
 import { describeWait } from '../../../../common/explain/waits/describeWait.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
@@ -70,133 +73,18 @@ export function proposeVictims(
   { state, found, yielding } = searchForUpdate(tools, question),
 ): ProposedVictims {
   const { workloads, refusedEvictions, clock } = tools;
-  const { plans, leaving, whyNotMore: whyNone } = found;
+  const { plans, leaving, whyNotMore } = found;
   const victims = [...plans.values()].flatMap((plan) => plan.victims);
   const ending = [...victims, ...leaving];
-  if (plans.size === 0 || (ending.length === 0 && !yielding))
-    return { ...NO_VICTIMS, whyNotMore: whyNone };
+  if (plans.size === 0 || (ending.length === 0 && !yielding)) return { ...NO_VICTIMS, whyNotMore };
   const records = workloads.get(question.group.jobKey)?.records.preemptions ?? [];
   const pause = decidePause(records, clock.nowMs());
-  const cause = victims.map((task) => refusedEvictions.lastCause(task)).find(Boolean);
-  // A plan includes a Pod whose eviction has just been refused if its gang is evicted as a whole.
+  const refusal = victims.map((task) => refusedEvictions.lastCause(task)).find(Boolean);
+  // A search avoids Pods whose eviction has just been refused, but may evict one along with its gang.
   const mustWait = pause !== undefined || victims.some(({ pod }) => state.budgets.refusalOf(pod));
-  const obstacle = pause ?? (cause ? evictionRefused(cause) : undefined);
-  const why = obstacle && describeWait([obstacle]);
+  const cause = pause ?? (refusal ? evictionRefused(refusal) : undefined);
+  const why = cause && describeWait([cause]);
   return { ...(mustWait ? NO_VICTIMS : { plans, ending, yielding }), whyNotMore: why };
-}
-
-function searchForUpdate(tools: PlanTools, question: VictimQuestion) {
-  const { group, candidates, count, sinceMs } = question;
-  const replaces = candidates.slice(0, count);
-  const imagined = { group, tasks: replaces.length, replaces };
-  const times = { sinceMs, nowMs: tools.clock.nowMs() };
-  return searchWithYielding(tools, { imagined, times }, (state, displaces) => {
-    const leaving = state.forecast
-      .leaving()
-      .filter((task) => task.jobKey !== group.jobKey || isSurplus(task));
-    const found = planSuccessors(tools, state, { ...question, displaces });
-    // The role's share decides which holds yield, and must not include the old task.
-    if (found.plans.size === 0)
-      for (const old of inForecast(state, replaces.slice(0, 1))) expectVacancy(state, old, 1);
-    return { ...found, leaving };
-  });
-}
-
-/** True if the task's job has stopped it for good, so that no successor needs its room. */
-const isSurplus = ({ pod }: TaskView): boolean =>
-  pod.metadata.annotations?.[ANNOTATION.intent] === 'kill';
-
-/** An update needs no bound, because each of its successors replaces a live task. */
-const asGrowing = memoize((group: TaskGroup): TaskGroup => ({ ...group, growsTo: Infinity }));
-
-function planSuccessors(
-  tools: PlanTools,
-  state: GatheredState,
-  question: VictimQuestion & { readonly displaces: boolean },
-) {
-  const { group, groupOf, candidates, count, sinceMs } = question;
-  const limits = openLimits(tools, group.jobKey, count);
-  const { forecast } = state;
-  const mayHoldComing = group.tier === 'production' && forecast.hasLeaving;
-  for (const task of inForecast(state, question.dropped ?? [])) expectEnd(state, task);
-  const { usable, kept } = splitAccumulations(tools, state, group);
-  const needsVictims = usable.length === 0 && !mayHoldComing && !question.displaces;
-  const times = { sinceMs, nowMs: tools.clock.nowMs() };
-  const plans = new Map<TaskView, PreemptionPlan>();
-  const failures: Failure[] = [];
-  let fairShareVictims = tools.pace.left(forecast.index.size);
-  for (const old of candidates.filter(({ agent }) => isReachable(forecast.agents.get(agent)))) {
-    const isSpent = failures.length === MAX_FAILURES || forecast.visits >= MAX_GROUP_VISITS;
-    if (isSpent && plans.size + failures.length > 0) break;
-    if (plans.size >= limits.tasks || limits.maxVictims <= 0) break;
-    const needs = groupOf?.(old) ?? group;
-    const successor = fits(needs.resources, old.resources) ? needs : asGrowing(needs);
-    const terms = { times, fairShareVictims };
-    // If an earlier successor found no room on any agent, search only the agent of this old task.
-    // Stopping this task frees no room on other agents.
-    const only = failures.length > 0 && groupOf === undefined && { agents: new Set([old.agent]) };
-    const ending = inForecast(state, [old]);
-    for (const task of ending) expectVacancy(state, task, 1);
-    // Call `hasVictims` after `expectVacancy`. The role's share decides what the role may reclaim,
-    // and that share must not include the old task.
-    if (needsVictims && !hasVictims(state, successor, terms).now) break;
-    const decision = state.accumulated.beside(kept, () =>
-      decidePreemption(state, successor, { ...terms, ...only, tasks: 1 }),
-    );
-    const [plan] = decision.plans;
-    if (plan === undefined) {
-      failures.push({ ...decision, successor, ending });
-      for (const task of ending) expectVacancy(state, task, -1);
-      continue;
-    }
-    plans.set(old, plan);
-    limits.maxVictims -= plan.victims.length;
-    if (plan.rule === 'ReclaimFairShare') fairShareVictims -= plan.victims.length;
-  }
-  return { plans, whyNotMore: state.accumulated.beside(kept, () => whyNotMore(state, failures)) };
-}
-
-/**
- * Removes an old task from the forecast if `by` is 1, and puts the task back if `by` is -1. The
- * task's reserved resources stay in its role's share. This matches `Shares.read`, which counts a
- * reservation even while it is unused.
- */
-function expectVacancy(state: GatheredState, task: TaskView, by: 1 | -1): void {
-  expectEnd(state, task, by);
-  const { role, reserved: resources } = task;
-  if (isEmpty(resources)) return;
-  const idle = classOf({ role, tier: 'production', priority: 0 }, { resources, jobUid: undefined });
-  state.forecast.shares?.in(state.forecast.index.classOf(task).pool).change(idle, by);
-}
-
-/**
- * Returns the forecast's copies of these tasks. Compares keys instead of objects, because the
- * forecast may have read another version of a task's Pod.
- */
-const inForecast = ({ forecast }: GatheredState, tasks: readonly TaskView[]): readonly TaskView[] =>
-  tasks.flatMap(({ agent, key }) =>
-    forecast.tasksOn(agent).filter((task) => task.key === key && !forecast.isGone(task)),
-  );
-
-function whyNotMore(state: GatheredState, failures: readonly Failure[]): string | undefined {
-  const blocked = failures.find(({ noPlan }) => noPlan?.kind === 'blocked');
-  const changesAtMs = Math.min(...failures.map((decision) => decision.changesAtMs));
-  if (blocked !== undefined || !Number.isFinite(changesAtMs))
-    return blocked?.noPlan && describeWait(blocked.noPlan.causes);
-  if (!wouldFitLater(state, failures)) return undefined;
-  return `further tasks of other roles cannot be reclaimed before ${isoTime(changesAtMs)}`;
-}
-
-/** Repeats the searches without the delays of reclaim. The forecast is of no use afterwards. */
-function wouldFitLater(state: GatheredState, failures: readonly Failure[]): boolean {
-  const maxVisits = state.forecast.visits + MAX_GROUP_VISITS;
-  for (const { successor, ending } of failures) {
-    if (state.forecast.visits >= maxVisits) break;
-    for (const task of ending) expectVacancy(state, task, 1);
-    if (decidePreemption(state, successor, { tasks: 1 }).plans.length > 0) return true;
-    for (const task of ending) expectVacancy(state, task, -1);
-  }
-  return false;
 }
 
 /** True if an update asks for preemptions, and none of them has begun. */
@@ -223,4 +111,128 @@ export async function preemptForUpdate(
     await search.displace?.(stored.map(({ plan }) => plan.agent.id));
   const { stored } = await commitPlan(tools, pass, { planned, state: search.state, onStored });
   if (stored.length === 0) workload.requestReport();
+}
+
+/** Searches beside all holds, and if that needs victims, also in the room of holds that would yield. */
+function searchForUpdate(tools: PlanTools, question: VictimQuestion) {
+  const { group, candidates, count, sinceMs } = question;
+  const replaces = candidates.slice(0, count);
+  const imagined = { group, tasks: replaces.length, replaces };
+  const times = { sinceMs, nowMs: tools.clock.nowMs() };
+  return searchWithYielding(tools, { imagined, times }, (state, displaces) => {
+    const leaving = state.forecast
+      .leaving()
+      .filter((task) => task.jobKey !== group.jobKey || isSurplus(task));
+    const found = planSuccessors(tools, state, { ...question, displaces });
+    // The role's share decides which holds yield, and must not include the old task.
+    if (found.plans.size === 0)
+      for (const old of inForecast(state, replaces.slice(0, 1))) setOldTask(state, old, 'gone');
+    return { ...found, leaving };
+  });
+}
+
+/** True if the task's job has stopped it for good, so that no successor needs its room. */
+const isSurplus = ({ pod }: TaskView): boolean =>
+  pod.metadata.annotations?.[ANNOTATION.intent] === 'kill';
+
+/** Marks a successor that is larger than its old task. It replaces a live task, so their number needs no bound. */
+const asGrowing = memoize((group: TaskGroup): TaskGroup => ({ ...group, growsTo: Infinity }));
+
+/**
+ * For one old task after another, takes it out of the forecast and searches for room for its successor.
+ * If there is none, the old task goes back. The forecast is the cluster after all planned evictions.
+ */
+function planSuccessors(
+  tools: PlanTools,
+  state: GatheredState,
+  question: VictimQuestion & { readonly displaces: boolean },
+) {
+  const { group, groupOf, candidates, count, sinceMs } = question;
+  const limits = openLimits(tools, group.jobKey, count);
+  const { forecast } = state;
+  const mayUseLeaving = group.tier === 'production' && forecast.hasLeaving;
+  for (const task of inForecast(state, question.dropped ?? [])) expectEnd(state, task);
+  // Of the room that large tasks and gangs accumulate, the update must leave `kept` alone.
+  const { usable, kept } = splitAccumulations(tools, state, group);
+  const needsVictims = usable.length === 0 && !mayUseLeaving && !question.displaces;
+  const times = { sinceMs, nowMs: tools.clock.nowMs() };
+  const plans = new Map<TaskView, PreemptionPlan>();
+  const failures: Failure[] = [];
+  let fairShareVictims = tools.pace.left(forecast.index.size);
+  for (const old of candidates.filter(({ agent }) => isReachable(forecast.agents.get(agent)))) {
+    const isSpent = failures.length === MAX_FAILURES || forecast.visits >= MAX_GROUP_VISITS;
+    if (isSpent && plans.size + failures.length > 0) break;
+    if (plans.size >= limits.tasks || limits.maxVictims <= 0) break;
+    const needs = groupOf?.(old) ?? group;
+    const successor = fits(needs.resources, old.resources) ? needs : asGrowing(needs);
+    const terms = { times, fairShareVictims };
+    // If an earlier successor found no room on any agent, search only the agent of this old task.
+    // Stopping this task frees no room on other agents.
+    const hasEqualFailed = failures.length > 0 && groupOf === undefined;
+    const only = hasEqualFailed ? { agents: new Set([old.agent]) } : {};
+    const ending = inForecast(state, [old]);
+    for (const task of ending) setOldTask(state, task, 'gone');
+    // Call `hasVictims` after `setOldTask`. The role's share decides what the role may reclaim,
+    // and that share must not include the old task.
+    if (needsVictims && !hasVictims(state, successor, terms).now) break;
+    const decision = state.accumulated.beside(kept, () =>
+      decidePreemption(state, successor, { ...terms, ...only, tasks: 1 }),
+    );
+    const [plan] = decision.plans;
+    if (plan === undefined) {
+      failures.push({ ...decision, successor, ending });
+      for (const task of ending) setOldTask(state, task, 'running');
+      continue;
+    }
+    plans.set(old, plan);
+    limits.maxVictims -= plan.victims.length;
+    if (plan.rule === 'ReclaimFairShare') fairShareVictims -= plan.victims.length;
+  }
+  return {
+    plans,
+    whyNotMore: state.accumulated.beside(kept, () => explainFailures(state, failures)),
+  };
+}
+
+/**
+ * Removes an old task from the forecast, or puts it back. What the task uses of a Reservation stays
+ * in its role's share, because a share counts a Reservation even while it is unused.
+ */
+function setOldTask(state: GatheredState, task: TaskView, to: 'gone' | 'running'): void {
+  const by = to === 'gone' ? 1 : -1;
+  expectEnd(state, task, by);
+  const { role, reserved: resources } = task;
+  if (isEmpty(resources)) return;
+  const idle = classOf({ role, tier: 'production', priority: 0 }, { resources, jobUid: undefined });
+  state.forecast.shares?.in(state.forecast.index.classOf(task).pool).change(idle, by);
+}
+
+/**
+ * Returns the forecast's copies of these tasks. Compares keys instead of objects, because the
+ * forecast may have read another version of a task's Pod.
+ */
+const inForecast = ({ forecast }: GatheredState, tasks: readonly TaskView[]): readonly TaskView[] =>
+  tasks.flatMap(({ agent, key }) =>
+    forecast.tasksOn(agent).filter((task) => task.key === key && !forecast.isGone(task)),
+  );
+
+function explainFailures(state: GatheredState, failures: readonly Failure[]): string | undefined {
+  const blocked = failures.find(({ noPlan }) => noPlan?.kind === 'blocked');
+  const changesAtMs = Math.min(...failures.map((decision) => decision.changesAtMs));
+  if (blocked !== undefined || !Number.isFinite(changesAtMs))
+    return blocked?.noPlan && describeWait(blocked.noPlan.causes);
+  if (!wouldFitLater(state, failures)) return undefined;
+  return `further tasks of other roles cannot be reclaimed before ${isoTime(changesAtMs)}`;
+}
+
+/** Repeats the searches without the delays of reclaim. The forecast is of no use afterwards. */
+function wouldFitLater(state: GatheredState, failures: readonly Failure[]): boolean {
+  const maxVisits = state.forecast.visits + MAX_GROUP_VISITS;
+  for (const { successor, ending } of failures) {
+    if (state.forecast.visits >= maxVisits) break;
+    for (const task of ending) setOldTask(state, task, 'gone');
+    if (decidePreemption(state, successor, { tasks: 1 }).plans.length > 0) return true;
+    for (const task of ending) setOldTask(state, task, 'running');
+  }
+  return false;
 }

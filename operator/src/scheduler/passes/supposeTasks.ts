@@ -9,7 +9,7 @@ import type { PlanTools } from './planTools.ts';
 
 /** How the cluster of a what-if question differs from the real one. */
 export interface SupposedTasks {
-  /** Running Pods on other terms. No role may have paid for some of them so far. */
+  /** Running Pods, with the role and rank that they would have. Mezzo may not count some of them yet. */
   readonly running: readonly TaskView[];
   /** Further tasks that wait. */
   readonly waiting: readonly PendingTask[];
@@ -39,14 +39,16 @@ export function supposeTasks(tools: PlanTools, supposed: SupposedTasks): PlanToo
 
 type Allocation = PlanTools['allocation'];
 
+/** Returns a view of the allocation in which these tasks replace the real ones of the same key. */
 function withRunning(real: Allocation, running: readonly TaskView[]): Allocation {
   const { snapshot, ledger } = real.snapshot();
   const changed = Map.groupBy(running, ({ agent }) => agent);
   const tasksOn = new Map<AgentId, readonly TaskView[]>();
   const agents = snapshot.agents.map((agent) => {
-    const [before, supposed = []] = [real.tasksOn(agent.id), changed.get(agent.id)];
+    const before = real.tasksOn(agent.id);
+    const supposed = changed.get(agent.id) ?? [];
     tasksOn.set(agent.id, [...without(before, supposed), ...supposed]);
-    // The requests of a Pod that no role pays for are missing from the total of its agent.
+    // An agent's total leaves out the requests of Pods that are no tasks. Add those that become tasks.
     const added = without(supposed, before).map(({ resources }) => resources);
     return added.length === 0 ? agent : { ...agent, total: sumOf([agent.total, ...added]) };
   });

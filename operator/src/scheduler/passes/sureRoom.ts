@@ -8,14 +8,9 @@ import { membersOf } from './gangs.ts';
 import { gatherPreemption } from './gatherPreemption.ts';
 import type { PlanTools } from './planTools.ts';
 
-/** True if the hold waits for tasks that run on for a while. A new plan evicts at once, unless it warns. */
-function isDelayed(hold: HoldRequest): boolean {
-  const isNew = isAssumed(hold) || hold.purpose.evictions === 'planned';
-  return hold.victims.some((task) => !isLeaving(task) && (!isNew || isOfFramework(task.pod)));
-}
-
 /**
- * Returns the due preemptions whose task fits even if all delayed preemptions are dropped. The
+ * Keeps a preemption from evicting in vain. A *delayed* preemption, whose victims run on for a while,
+ * may yet be dropped. Returns the due preemptions whose task fits even if all delayed ones are. The
  * others must not evict yet. Of the workload's open preemptions, those in `due` have victims to
  * evict now, and those in `warned` have victims that are being warned.
  *
@@ -36,23 +31,37 @@ export function withSureRoom(
   const { holds, clock, workloads } = tools;
   const group = workloads.get(jobKey)?.pending[0]?.task.group;
   const { unsure = [], sure = [] } = Object.groupBy(holds.requests(), (hold) => {
-    const isWarned = () => warned.some(({ instance }) => instance === hold.instance);
-    return (hold.jobKey === jobKey ? isWarned() : isDelayed(hold)) ? 'unsure' : 'sure';
+    const mayBeDropped =
+      hold.jobKey === jobKey
+        ? warned.some(({ instance }) => instance === hold.instance)
+        : isDelayed(hold);
+    return mayBeDropped ? 'unsure' : 'sure';
   });
   const isFresh = !due.some((record) => isAged(record, clock.nowMs()));
   if (unsure.length === 0 && isFresh && !group?.gang) return due;
-  // If room is short, the later hold counts as broken. That must not be a plan that has evicted.
-  const turnOf = (hold: HoldRequest): number =>
-    hold.jobKey === jobKey ? 1 : hold.purpose.yieldsTo === 'nothing' ? 0 : 2;
-  const requests = () => sure.toSorted((left, right) => turnOf(left) - turnOf(right));
+  // Place the sure holds again. If room is short, the later hold loses. So the holds for which tasks
+  // have already been stopped come first, then those of this workload, and then the rest.
+  const positionOf = (hold: HoldRequest): number => {
+    if (hold.jobKey === jobKey) return 1;
+    return hold.purpose.yieldsTo === 'nothing' ? 0 : 2;
+  };
+  const requests = () => sure.toSorted((left, right) => positionOf(left) - positionOf(right));
   const state = gatherPreemption({ ...tools, holds: { accumulated: holds.accumulated, requests } });
   // A gang evicts only while all its members have room, also those that need no victims.
   const { record: gang, places = [] } = state.accumulated.of(jobKey) ?? {};
-  const isShort =
+  const gangLacksRoom =
     gang?.phase === 'Starting'
       ? places.some((place) => place.state === 'short')
       : group?.gang && membersOf(state, group).length < group.gang.minCount;
-  return isShort
-    ? []
-    : due.filter(({ instance }) => state.placed.has(holdKey({ jobKey, instance })));
+  if (gangLacksRoom) return [];
+  return due.filter(({ instance }) => state.placed.has(holdKey({ jobKey, instance })));
+}
+
+/**
+ * True if a victim of the hold is not being stopped yet. A plan that has not begun does not count,
+ * because it is about to evict, unless the victim belongs to a framework, which is warned first.
+ */
+function isDelayed(hold: HoldRequest): boolean {
+  const isNew = isAssumed(hold) || hold.purpose.evictions === 'planned';
+  return hold.victims.some((task) => !isLeaving(task) && (!isNew || isOfFramework(task.pod)));
 }

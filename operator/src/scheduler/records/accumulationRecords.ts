@@ -1,3 +1,6 @@
+// A large task or a gang *accumulates* room: Mezzo keeps what other tasks free on some agents until it
+// is enough. This file reads and writes the record of that, the workload's `status.gathering`.
+
 import type { WaitCause } from '../../../../common/model/causes/waitCause.ts';
 import { stableJson } from '../../../../common/model/hash.ts';
 import { type AgentId, agentId } from '../../../../common/model/ids.ts';
@@ -25,6 +28,7 @@ export const placesOf = memoize((gathering: StoredAccumulation): readonly Place[
   ),
 );
 
+/** The reverse of `placesOf`. Places that differ only in their instance share one entry. */
 export const encodePlaces = (places: readonly Place[]): StoredAccumulation['places'] =>
   Array.from(
     Map.groupBy(places, ({ agent, part, resources }) =>

@@ -3,23 +3,26 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import type { Preempted } from '../workload.ts';
 
 /**
- * Returns the eviction with which a preemption has begun to stop the present start of a gang. A gang
- * below its minimum then stops its other members itself, because the preemption may end before them.
- * Input: `staying` has the members that are not being stopped.
+ * Finds out whether a preemption has begun to evict a gang. If so, a gang below its minimum stops its
+ * other members itself, because the preemption may end before it has evicted them all.
+ * Input: `preempted` is the gang's list of evictions, and `staying` has the members that still run.
+ * Output: the last eviction that was meant to stop the gang, unless the members started after it.
  */
 export function decideGangLoss(
   preempted: readonly Preempted[] | undefined,
   staying: readonly TaskView[],
 ): Preempted | undefined {
-  // A loss is recorded before its eviction, which may never have come.
+  // An eviction is recorded before it is tried. If its Pod still runs, it has not happened.
   const loss = preempted?.findLast(
     ({ stopsGang, pod }) => stopsGang && !staying.some(({ key }) => key === pod),
   );
   if (loss === undefined) return undefined;
-  // A Pod that is being created has no time yet. Times have whole seconds, so a tie proves nothing.
-  const ages = staying.map(
-    ({ pod, createdAtMs }) =>
-      parseTime(loss.at) - (pod.guest?.admittedAtMs ?? (createdAtMs || Number.POSITIVE_INFINITY)),
-  );
-  return ages.some((ms) => ms > 0) && ages.every((ms) => ms >= 0) ? loss : undefined;
+  // How long each member had run at that eviction. A Pod that is still being created counts as later.
+  const agesMs = staying.map(({ pod, createdAtMs }) => {
+    const startMs = pod.guest?.admittedAtMs ?? (createdAtMs || Number.POSITIVE_INFINITY);
+    return parseTime(loss.at) - startMs;
+  });
+  // Times have whole seconds, so an age of 0 proves nothing. At least one member must be older.
+  const isOfThisStart = agesMs.some((ms) => ms > 0) && agesMs.every((ms) => ms >= 0);
+  return isOfThisStart ? loss : undefined;
 }

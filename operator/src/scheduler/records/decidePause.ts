@@ -26,6 +26,7 @@ export const podNameOf = ({ id }: Preemption): string => id.slice(0, id.lastInde
  * preemptions keep being abandoned, because each further attempt might stop tasks for nothing.
  */
 export function decidePause(records: readonly Preemption[], nowMs: number): WaitCause | undefined {
+  // A record with `moves` takes tasks to other agents, and does not count as an attempt.
   const last = records.findLast(({ moves }) => moves === undefined);
   if (last?.phase !== 'Abandoned' || attemptOf(last) < FREE_ATTEMPTS) return undefined;
   if (last.reason === BLOCKED) return undefined;

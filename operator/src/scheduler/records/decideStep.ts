@@ -3,6 +3,7 @@ import { isoTime } from '../../../../common/model/timestamps.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { Preemption } from '../workload.ts';
 
+/** What is known now about one stored preemption, which evicts victims for one waiting instance. */
 export interface StepFacts<Victim> {
   readonly nowMs: number;
   /** Since when this leader acts. Without a leader no task can start, so earlier time does not count. */
@@ -22,7 +23,7 @@ export interface StepFacts<Victim> {
   readonly isInherited?: boolean;
   /** True while the task that the instance replaces is being stopped. */
   readonly isOldStopping?: boolean;
-  /** When the last victim ends of the other preemptions that this one has to wait for. */
+  /** If this preemption has to wait for others, the time at which their last victim ends. */
   readonly othersFreeAtMs?: number;
   /** The victims that still hold resources. */
   readonly victims: readonly Victim[];
@@ -48,7 +49,9 @@ export const isAged = ({ startedAt }: Preemption, nowMs: number): boolean =>
   nowMs - (timeOf(startedAt) ?? 0) > MAX_DECISION_AGE_MS;
 
 /**
- * Decides the next step of an unfinished preemption. The first rule that applies wins.
+ * Decides the next step of an unfinished preemption. The first rule that applies wins. A record goes
+ * from `Intended` to `Evicting`, to `Held` once its victims have ended, and to `Completed` once its
+ * task is placed. It may be `Abandoned` at any time.
  * Guarantees: progress is read from the victims' Pods, so repeating a step after a crash is safe.
  */
 export function decideStep<Victim extends { readonly deleting: boolean }>(

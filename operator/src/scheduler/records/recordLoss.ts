@@ -1,3 +1,6 @@
+// A *loss* is an entry in the `status.preempted` of a victim's workload. It says which Pod was evicted,
+// for whom, and by which rule.
+
 import type { LossCause } from '../../../../common/model/causes/stopCause.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
@@ -31,22 +34,31 @@ export async function recordLoss(
   ...losses: readonly Loss[]
 ): Promise<void> {
   const first = losses[0]?.task;
-  if (first) await inTurn(workloads, first, (workload) => writeLoss(workloads, workload, losses));
+  if (first)
+    await afterEarlierWrites(workloads, first, (workload) =>
+      writeLoss(workloads, workload, losses),
+    );
 }
 
 /** Removes the loss that the preemption `id` has recorded for a task that it then did not evict. */
 export const withdrawLoss = (workloads: Workloads, task: TaskView, id: string): Promise<void> =>
-  inTurn(workloads, task, async (workload) => {
+  afterEarlierWrites(workloads, task, async (workload) => {
     const stored = workload.records.preempted;
     const at = stored.findIndex((loss) => loss.id === id && loss.pod === task.key);
     if (at < 0) return;
+    // Losses are numbered without gaps, so the later ones move up.
     const later = stored
       .slice(at + 1)
       .map((loss) => (loss.number ? { ...loss, number: loss.number - 1 } : loss));
     await workload.saveRecords({ preempted: [...stored.slice(0, at), ...later] });
   });
 
-async function inTurn(workloads: Workloads, task: TaskView, save: (of: Workload) => Promise<void>) {
+/** Calls `save` with the latest version of the task's workload, once no other loss is being written there. */
+async function afterEarlierWrites(
+  workloads: Workloads,
+  task: TaskView,
+  save: (of: Workload) => Promise<void>,
+) {
   const writes = writesIn(workloads);
   const key = task.jobKey ?? frameworkKeyOf(task.pod);
   while (writes.has(key)) await writes.get(key);
@@ -63,12 +75,15 @@ async function writeLoss(workloads: Workloads, workload: Workload, losses: reado
   const added = losses.filter(
     ({ task, record }) => !stored.some(({ id, pod }) => id === record.id && pod === task.key),
   );
-  // Only a higher tier or priority may use the quota that the victim's job keeps for a rollback.
+  // A job in an update keeps quota for a rollback, which only a higher tier or priority may use. For
+  // any other preemptor, the same write gives up the victim's part of that quota.
   const reclaimed = added.flatMap(({ task, record, preemptor: key = record.by }) => {
     const preemptor = workloads.get(key);
     const isForPeer = preemptor && arePeers(preemptor, workload);
     return record.rule.startsWith('Reclaim') || isForPeer ? task : [];
   });
+  // A workload that keeps losing Pods to fair shares and reclaiming them is in a *contest*, which
+  // protects it for longer the longer it lasts. Each such loss carries the contest's start forward.
   const contest = contestIn(workload.records);
   const withContest = (record: Preempted): Preempted =>
     contest && isForFairShare(record) && parseTime(record.at) < contest.endsMs
@@ -81,6 +96,7 @@ async function writeLoss(workloads: Workloads, workload: Workload, losses: reado
   if (added.length > 0) await workload.saveRecords({ preempted }, reclaimed);
 }
 
+/** Appends a loss with the next number, unless it is already listed. The oldest losses drop out. */
 export function withPreempted(records: readonly Preempted[], record: Preempted): Preempted[] {
   if (records.some(({ id, pod }) => id === record.id && pod === record.pod)) return [...records];
   const number = (records.at(-1)?.number ?? records.length) + 1;
@@ -96,14 +112,14 @@ export function stopsGang(
   const gang = workloads.get(jobKey)?.gang;
   if ((gang ?? pod.guest?.gang) === undefined) return false;
   const victims = openVictims();
-  const spared = (
-    pod.guest ? world.pods.byIndex('podSet', jobKey) : world.pods.byIndex('jobUid', jobUid)
-  )
+  const members = pod.guest
+    ? world.pods.byIndex('podSet', jobKey)
+    : world.pods.byIndex('jobUid', jobUid);
+  const spared = members
     .filter(({ guest, metadata }) => !guest?.isWaiting && !victims.has(metadata.uid))
     .map(taskViewOf)
     .filter((task) => !task.terminal && !isLeaving(task));
-  // A new leader may not know the minimum of guests yet.
-  return (
-    spared.length === 0 || (gang !== undefined && spareAmong(gangOfMember(gang, pod), spared) < 0)
-  );
+  if (spared.length === 0) return true;
+  // A new leader may not know the minimum of a gang of guests yet.
+  return gang !== undefined && spareAmong(gangOfMember(gang, pod), spared) < 0;
 }

@@ -12,15 +12,18 @@ import type { Preemption, Workload } from '../workload.ts';
 type RecordedRules = Pick<Preemption, 'rules' | 'message'>;
 
 /**
- * Returns the rows of the table by which a preemption evicts, in the table's order. The field `rule`
- * does not tell them, because several rows share one of its values.
+ * Returns the rules that allow the evictions of a stored preemption, in the order of `EVICTION_RULES`.
+ * The record's field `rule` is too coarse for that. An old record names them only in its message.
  */
 export function rulesOf({ rules, message }: RecordedRules): readonly EvictionRule[] {
   const names = rules ?? rulesInMessage(message);
   return Object.values(EVICTION_RULES).filter(({ name }) => names.includes(name));
 }
 
-/** Returns those rows of a preemption that may have decided about this victim. */
+/**
+ * A record with several rules does not say which one applies to which victim. Returns the rule by which
+ * the preemptor outranks this victim, or else the rules of reclaim. If none fits, returns them all.
+ */
 export function rulesAgainst(
   record: RecordedRules,
   preemptor: Workload | undefined,
@@ -29,6 +32,7 @@ export function rulesAgainst(
   const all = rulesOf(record);
   if (all.length < 2 || preemptor === undefined) return all;
   const { role, tier, priority } = preemptor;
+  // Suppose that the waiting task is essential, which gives it the highest rank that it can have.
   const byRank = ruleFor(rankOfWaiting({ role, tier, priority }, 1), victim);
   const own = all.filter((rule) => (byRank ? rule === byRank : isReclaim(rule)));
   return own.length > 0 ? own : all;
