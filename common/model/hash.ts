@@ -41,8 +41,11 @@ export function equalJson(left: unknown, right: unknown): boolean {
     if (!Array.isArray(left) || !Array.isArray(right) || left.length !== right.length) return false;
     return left.every((item, index) => equalJson(item, (right as readonly unknown[])[index]));
   }
-  const [ours, theirs] = [left as Fields, right as Fields];
-  for (const key of Object.keys(ours)) if (!equalJson(ours[key], theirs[key])) return false;
+  const ours = left as Fields;
+  const theirs = right as Fields;
+  // Most fields are equal strings, numbers or shared objects, and need no further call.
+  for (const key of Object.keys(ours))
+    if (ours[key] !== theirs[key] && !equalJson(ours[key], theirs[key])) return false;
   return Object.keys(theirs).every((key) => theirs[key] === undefined || ours[key] !== undefined);
 }
 
