@@ -11,17 +11,12 @@ import type { Successor } from '../../tasks/successor.ts';
 import type { OldTask } from './storedReplacements.ts';
 
 /**
- * Why the old task left. An *evicted* task was taken from its owner, but not for other work of
- * Mezzo. The successor of a *drained* one reclaims at once if it has no room. A *lost* one counts
- * as ended, because no role pays for it.
- */
-// biome-ignore format: one row per cause
-/**
  * Why the old task left.
  * - `isEvicted`: something other than its owner took it, and not to make room for Mezzo's work.
  * - `isDrained`: its node was drained. A successor without room may then reclaim at once.
  * - `isLost`: its node is down. The task counts as ended, because no role pays for it.
  */
+// biome-ignore format: one row per cause
 export const CAUSES = {
   /** An update or a restart has stopped the task, or a guest has left without an eviction. */
   update:      { isEvicted: false, isDrained: false, isLost: false },
