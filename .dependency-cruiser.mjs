@@ -261,7 +261,7 @@ const sizeRules = [
     {
       pathNot: [
         '^cli/',
-        '^common/(model/|schema/|manifests/|system/(decodeText|endWithReader|manifestFiles|programVersion|userFile)\\.ts$)',
+        '^common/(model/|schema/|explain/|manifests/|system/(decodeText|endWithReader|manifestFiles|programVersion|userFile)\\.ts$)',
         'node_modules/(commander|js-yaml)/',
       ],
       dependencyTypesNot: ['core'],
@@ -271,7 +271,7 @@ const sizeRules = [
     'pages-know-no-server',
     'Browsers load only types and pure rules.',
     { path: '^console/(web/|words/|[^/]+\\.ts$)', pathNot: '/build[^/]*$' },
-    { path: '^console/server/|^common/(?!model|schema|ports|manifests)' },
+    { path: '^console/server/|^common/(?!model|schema|explain|ports|manifests)' },
   ),
 ];
 
