@@ -6,7 +6,7 @@ import { amountsText, countOf } from './phrases.ts';
 import { describeWait } from './waits/describeWait.ts';
 import { sentenceOf, type Wording } from './wording.ts';
 
-const NOTE_WORDING: Wording<FrameworkNote> = {
+export const NOTE_WORDING: Wording<FrameworkNote> = {
   TasksLeftOut: ({ count }) =>
     `this answer leaves out ${countOf(count, 'waiting task')} with other needs`,
   NothingRequested: () => 'its REQUEST lists no waiting task',

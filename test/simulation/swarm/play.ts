@@ -9,7 +9,7 @@ import { watchFeatures } from './coverage.ts';
 import { act } from './events.ts';
 import { JUDGES } from './judges/judges.ts';
 import { REFERENCE_JUDGES } from './judges/references.ts';
-import { Run } from './run.ts';
+import { type JudgeOf, Run } from './run.ts';
 import type { Action, Period, Story } from './story.ts';
 
 type Table = {
@@ -45,13 +45,19 @@ function playPeriod(run: Run, period: Period): Promise<unknown> {
   return playIt(run, period as never);
 }
 
+export const ALL_JUDGES: readonly JudgeOf[] = [...JUDGES, ...REFERENCE_JUDGES];
+
 /** Plays a story with the real operator, and stops at the first finding. */
-export async function play(story: Story, options: StoryOptions): Promise<RunResult> {
+export async function play(
+  story: Story,
+  options: StoryOptions,
+  judges = ALL_JUDGES,
+): Promise<RunResult> {
   const run = new Run(story, options);
   const { history, api } = run.stage;
   const features = watchFeatures(api);
   const { actions, ...settings } = story;
-  run.begin([...JUDGES, ...REFERENCE_JUDGES].flatMap((judgeOf) => judgeOf(run) ?? []));
+  run.begin(judges.flatMap((judgeOf) => judgeOf(run) ?? []));
   history.record('==>', `settings ${compact(settings)}`);
   for (const action of actions) {
     if (run.hasFailed) break;
