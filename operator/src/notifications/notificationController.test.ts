@@ -16,6 +16,7 @@ import { directClient } from '../../../test/support/fakeApi/directTransport.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { EventList, NO_METRICS, OperatorWorld } from '../../../test/support/operatorWorld.ts';
+import { pendingFor } from '../../../test/support/waits.ts';
 import { ControllerQueues } from '../manager/controllerQueues.ts';
 import { atOnce } from '../runtime/inSlices.ts';
 import { createNotificationController } from './notificationController.ts';
@@ -216,6 +217,32 @@ test('a withdrawn loss is no preemption, and the next one counts', async () => {
   }
   expect(counts).toEqual([[3], [3], [3, 1]]);
 });
+
+test.each([
+  ['its turn', pendingFor({ code: 'WaitsForTurn' }), 0],
+  ['a node', pendingFor({ code: 'NoNodeFits', count: 2 }), 1],
+  [
+    'its turn, in a status of 0.7.0',
+    { summary: '1 of them: waiting for its turn; 2 of them: …' },
+    0,
+  ],
+  ['a node, in a status of 0.7.0', { summary: '1 of them: none of 2 nodes fits; 2 of them: …' }, 1],
+])(
+  'whether a job with spec.parallelism has a long wait if it waits for %s',
+  async (_what, why, count) => {
+    const scene = new Scene([receiver('up', { longWaitSeconds: 60 })]);
+    const template = { image: 'app', resources: { cpus: '1' } };
+    const job = scene.all.make(ADHOC_JOBS, 'turns', {
+      role: 'eng',
+      instances: 3,
+      parallelism: 1,
+      template,
+    });
+    scene.setStatus(ADHOC_JOBS, job, { pending: { instances: 3, since: scene.now, ...why } });
+    await scene.clock.advance(120_000);
+    expect(scene.heard()).toHaveLength(count);
+  },
+);
 
 test('each receiver is notified of a wait once, at its own time', async () => {
   const scene = new Scene([receiver('up', { longWaitSeconds: 60 }), receiver('late')]);

@@ -230,14 +230,22 @@ describe('the wait of a retry', () => {
     expect([trial.victims.size, statusOf()?.gathering]).toEqual([0, undefined]);
   });
 
-  test('preempts nothing under a new leader, which finds the node full', async () => {
-    await start(2, 1, {});
-    await trial.play([build({ ...PRODUCTION, ...ONE_RETRY })], 60);
-    await trial.play([REPAIR, job('later', 1, { role: 'b', gpus: 8 })]);
-    trial.killOperator();
-    await trial.play([], 120);
-    expect([trial.running('later'), trial.victims.size]).toEqual([1, 0]);
-  });
+  test.each([
+    ['its cause', {}],
+    ['only the words of 0.7.0', { causes: null }],
+  ])(
+    'preempts nothing under a new leader, which finds the node full, and %s',
+    async (_what, pending) => {
+      await start(2, 1, {});
+      await trial.play([build({ ...PRODUCTION, ...ONE_RETRY })], 60);
+      await trial.play([REPAIR, job('later', 1, { role: 'b', gpus: 8 })]);
+      trial.killOperator();
+      const key = { namespace: NAMESPACE, name: 'build' };
+      trial.api.patch(ADHOC_JOBS, key, 'merge', { status: { pending } }, { subresource: 'status' });
+      await trial.play([], 120);
+      expect([trial.running('later'), trial.victims.size]).toEqual([1, 0]);
+    },
+  );
 
   test('keeps its right to preempt under a new leader, if it has passed over no room', async () => {
     const { nodesOf } = await start(2, 2, {});
