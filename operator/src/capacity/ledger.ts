@@ -50,7 +50,6 @@ export function ledgerOf(pods: readonly Pod[], assumed: readonly Pod[]): Ledger 
     else tasks.push(task);
   };
   for (const pod of pods) count(pod);
-  // An assumed Pod counts only until the cache has the Pod of its launch.
   const names = new Set(assumed.map(({ metadata }) => metadata.name));
   const namesakes = names.size === 0 ? [] : pods.filter(({ metadata }) => names.has(metadata.name));
   const known = new Set(namesakes.filter(chargedTaskOf).map(launchKeyOf));
@@ -103,10 +102,7 @@ export function isLaunchCached(pods: Pick<CacheReader<Pod>, 'get'>, assumed: Pod
   );
 }
 
-/**
- * Whether a Pod has ended. As in Kubernetes, its resources are free as soon as its phase is
- * terminal, even if the Pod object still exists.
- */
+/** As in Kubernetes, a Pod's resources are free once its phase is terminal, even if it still exists. */
 export function hasEnded(pod: Pod): boolean {
   return pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed' || neverRuns(pod);
 }

@@ -47,10 +47,7 @@ export const hasLimits = ({ limits, tierLimits = {}, pools = [] }: QuotaValues):
 /** Returns the values in a quota's spec, whether or not they are in effect. */
 export const quotaAsked = (quota: QuotaObject): QuotaValues => valuesOf(quota.spec);
 
-/**
- * Returns the values to display: the spec's values until the spec has been validated, then the
- * values in effect.
- */
+/** Returns the values to display: the spec's until it has been validated, then those in effect. */
 export const quotaShown = (quota: QuotaObject): QuotaValues =>
   quota.status?.observedGeneration === quota.metadata.generation
     ? quotaInEffect(quota)

@@ -16,9 +16,7 @@ type OnReport = (node: string, pods: readonly PodUsage[], nodeMillis?: number) =
 
 interface NodeReport {
   readonly atMs: number;
-  /**
-   * True if the node has borrowers that cannot be throttled, and has had no idle CPU for a minute.
-   */
+  /** True if the node has borrowers that cannot be throttled, and has had no idle CPU for a minute. */
   readonly isFull: boolean;
   /** True if this process has received no earlier report of the node. */
   readonly isFirst: boolean;

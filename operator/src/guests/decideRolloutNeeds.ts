@@ -5,38 +5,39 @@ import { ordinalOf } from './rules/owners.ts';
 export interface RolloutNeeds {
   /** How many live Pods the service needs. Preemption tries to leave it that many. */
   readonly size: number;
+  /** The owner's `spec.replicas`. */
   readonly replicas: number;
 }
+
+/** One Pod that serves, and one that is being replaced. */
+const SERVING_AND_REPLACED = 2;
 
 /**
  * Outside of a rollout, one Pod keeps a service up. A rollout needs more live Pods, or preemption
  * could keep it from ever ending. Returns how many; undefined outside of a rollout.
+ * `owner` is the Deployment or the like. It is `gone` if deleted, and undefined if it cannot be read.
  */
 export function decideRolloutNeeds(
-  ofOwner: Members,
+  pods: Members,
   owner: SuccessionFacts['owner'],
 ): RolloutNeeds | undefined {
-  const size = rolloutSizeOf(ofOwner, owner);
-  if (size === 0) return undefined;
-  const { staying } = ofOwner;
-  const spec = owner === 'gone' ? undefined : owner?.spec;
-  const { replicas = 1 } = spec ?? {};
-  // The extra protection is meant for a new Pod. While only old Pods run, and enough of them, it
-  // must not protect a second old Pod.
-  const runsOneRevision = staying.length >= size && new Set(staying.map(replicaSetOf)).size === 1;
-  return { size: runsOneRevision ? 1 : size, replicas };
+  if (owner === 'gone') return undefined;
+  const size = owner && hasGap(pods) ? sizeForScaleDown(pods, owner) : sizeForUpdate(pods, owner);
+  if (size === undefined) return undefined;
+  // While enough Pods run and all have one revision, a `size` above 1 would protect no new Pod.
+  const hasEnough = pods.staying.length >= size;
+  const needsOnlyOne = hasEnough && new Set(pods.staying.map(replicaSetOf)).size === 1;
+  return { size: needsOnlyOne ? 1 : size, replicas: owner?.spec?.replicas ?? 1 };
 }
 
-/**
- * Returns how many live Pods a service needs for its rollout: one that serves and one that is being
- * replaced, or one more than its replicas if it cannot shrink.
- */
-function rolloutSizeOf(ofOwner: Members, owner: SuccessionFacts['owner']): number {
-  if (typeof owner === 'object' && hasGap(ofOwner)) return sizeForScaleDown(ofOwner, owner);
-  if (!hasRevisions(ofOwner) || owner === 'gone' || owner?.spec?.paused) return 0;
-  // Only new Pods run. A Deployment that lacks room may still have waiting Pods of its old template.
-  if (ofOwner.staying.every((pod) => replicaSetOf(pod) === owner?.current)) return 0;
-  return owner === undefined || canShrink(owner) ? 2 : (owner.spec?.replicas ?? 1) + 1;
+function sizeForUpdate(pods: Members, owner: Owner | undefined): number | undefined {
+  if (!hasRevisions(pods) || owner?.spec?.paused) return undefined;
+  // A Deployment that lacks room may still have waiting Pods of its old template.
+  const runsOnlyNewPods = pods.staying.every((pod) => replicaSetOf(pod) === owner?.current);
+  if (runsOnlyNewPods) return undefined;
+  if (owner === undefined || canShrink(owner)) return SERVING_AND_REPLACED;
+  // No old Pod may stop before a new one runs beside all replicas.
+  return (owner.spec?.replicas ?? 1) + 1;
 }
 
 /** True while a service has live or waiting replicas of several ReplicaSets. */
@@ -50,12 +51,9 @@ export function hasGap({ gated, staying }: Members): boolean {
   return staying.some((pod) => (ordinalOf(pod) ?? 0) > first);
 }
 
-/**
- * Returns how many live Pods a StatefulSet needs before it removes the members beyond `replicas`; 0
- * if it has no such members.
- */
-function sizeForScaleDown({ staying }: Members, { spec }: Owner): number {
+/** A StatefulSet removes its members beyond `replicas` only once all others run, so all are needed. */
+function sizeForScaleDown({ staying }: Members, { spec }: Owner): number | undefined {
   const { replicas = 1, ordinals: { start = 0 } = {} } = spec ?? {};
   const surplus = staying.filter((pod) => (ordinalOf(pod) ?? 0) >= start + replicas).length;
-  return surplus === 0 ? 0 : replicas + surplus;
+  return surplus === 0 ? undefined : replicas + surplus;
 }

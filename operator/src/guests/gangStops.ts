@@ -35,9 +35,7 @@ export class GangStops {
     this.#refused = new ExpiringCache(options.clock, MAX_SETS);
   }
 
-  /**
-   * Evicts the admitted part of a gang whose other members were preempted, or got no room in time.
-   */
+  /** Evicts the admitted part of a gang whose other members were preempted, or got no room in time. */
   readonly stopIncomplete = async ({ gang }: PodSetQueue): Promise<void> => {
     const nowMs = this.#options.clock.nowMs();
     if (gang?.incomplete === undefined || nowMs < gang.incomplete.untilMs) return;

@@ -21,10 +21,10 @@ export function followHintEnds(pods: Pick<Cache<Pod>, 'subscribe' | 'revise'>, c
     const fire = (): void => {
       if (clock.nowMs() < endMs) return wait(pod, endMs);
       timers.delete(uid);
-      pods.revise(keyOf(pod), (held) =>
-        held.guest && held.metadata.uid === uid
-          ? { ...held, guest: { ...held.guest, hintEndedMs: endMs } }
-          : held,
+      pods.revise(keyOf(pod), (cached) =>
+        cached.guest && cached.metadata.uid === uid
+          ? { ...cached, guest: { ...cached.guest, hintEndedMs: endMs } }
+          : cached,
       );
     };
     timers.set(uid, clock.setTimer(delayMs, fire));

@@ -84,9 +84,9 @@ async function readEvents(tools: Tools, namespace: string, pods: readonly Pod[])
 /** Records the reason in the cached Pod. */
 function noteReason({ revisePod }: Tools, pod: Pod, evictedFor: string | undefined): void {
   if (evictedFor === undefined) return;
-  revisePod(keyOf(pod), (held) =>
-    held.guest && held.metadata.uid === pod.metadata.uid
-      ? { ...held, guest: { ...held.guest, evictedFor } }
-      : held,
+  revisePod(keyOf(pod), (cached) =>
+    cached.guest && cached.metadata.uid === pod.metadata.uid
+      ? { ...cached, guest: { ...cached.guest, evictedFor } }
+      : cached,
   );
 }

@@ -11,7 +11,7 @@ import type { GuestTools } from './guestTools.ts';
 const TOPICS = ['wait', 'deadline', 'gang', 'stuck', 'size', 'store', 'kueue'] as const;
 const EVENTS_PER_SECOND = 50;
 /** The size of the token bucket that limits the events of all Pods together. */
-const BURST = 400;
+const MAX_TOKENS = 400;
 /** The pause before a Pod gets another message with the same reason. */
 const CHANGE_PAUSE: BackOff = { firstMs: 2_000, longestMs: 300_000 };
 /** The API server drops an event after an hour. */
@@ -25,7 +25,7 @@ export class PodEvents {
   readonly #last = new BoundedMap<string, JobFault & { atMs: number; count: number }>(
     MAX_REMEMBERED,
   );
-  #tokens = BURST;
+  #tokens = MAX_TOKENS;
   #filledMs = 0;
   /** The latest time at which a postponed event was told to try again. */
   #retryMs = 0;
@@ -52,18 +52,15 @@ export class PodEvents {
       const pauseMs = last.message === message ? REPEAT_MS : backOffMs(CHANGE_PAUSE, last.count);
       if (atMs - last.atMs < pauseMs) return last.atMs + pauseMs - atMs;
     }
-    this.#tokens = Math.min(
-      BURST,
-      this.#tokens + ((atMs - this.#filledMs) * EVENTS_PER_SECOND) / 1000,
-    );
+    const newTokens = ((atMs - this.#filledMs) * EVENTS_PER_SECOND) / 1000;
+    this.#tokens = Math.min(MAX_TOKENS, this.#tokens + newTokens);
     this.#filledMs = atMs;
     // Half of the tokens are kept for Pods that have no reason yet.
-    if (this.#tokens < (isRepeat ? BURST / 2 : 1)) {
-      // The Pods try again at the rate at which events are allowed.
-      this.#retryMs = Math.min(
-        Math.max(this.#retryMs, atMs) + 1000 / EVENTS_PER_SECOND,
-        atMs + CHANGE_PAUSE.longestMs,
-      );
+    const minTokens = isRepeat ? MAX_TOKENS / 2 : 1;
+    if (this.#tokens < minTokens) {
+      // The Pods try again one after another, at the rate at which events are allowed.
+      const nextSlotMs = Math.max(this.#retryMs, atMs) + 1000 / EVENTS_PER_SECOND;
+      this.#retryMs = Math.min(nextSlotMs, atMs + CHANGE_PAUSE.longestMs);
       return this.#retryMs - atMs;
     }
     this.#tokens -= 1;

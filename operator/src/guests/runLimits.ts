@@ -41,6 +41,8 @@ interface Limited {
 
 type PodRun = Run & { readonly pod: Pod };
 
+const isOpen = ({ endMs }: Run): boolean => endMs === undefined;
+
 /** The longest chain of owners is Job, JobSet, TrainJob. */
 const MAX_OWNERS = 3;
 /** An owner with many short Pods is read and written at most this often. */
@@ -74,14 +76,14 @@ export class RunLimits implements Controller {
     const { pods, namespaces } = options.world;
     this.#options = options;
     this.watches = [
-      watch(pods, this.#see),
+      watch(pods, this.#noteRun),
       watch(namespaces, (event) =>
         event.kind === 'modified' &&
         hasQueues(event.object.metadata) &&
         !hasQueues(event.previous.metadata)
           ? pods
               .byIndex('dependsOn', `Namespace/${event.object.metadata.name}`)
-              .flatMap((object) => this.#see({ kind: 'added', object }))
+              .flatMap((object) => this.#noteRun({ kind: 'added', object }))
           : [],
       ),
     ];
@@ -91,8 +93,11 @@ export class RunLimits implements Controller {
     return hasQueues(this.#options.world.namespaces.get({ name })?.metadata);
   }
 
-  /** Notes the start or the end of a Pod's run. Returns the key of its owner if there is news. */
-  readonly #see = ({ kind, object: pod }: Pick<CacheEvent<Pod>, 'kind' | 'object'>): string[] => {
+  /** Notes the start or the end of a Pod's run. If it was either, returns the key to reconcile. */
+  readonly #noteRun = ({
+    kind,
+    object: pod,
+  }: Pick<CacheEvent<Pod>, 'kind' | 'object'>): string[] => {
     const { world, clock } = this.#options;
     const { namespace = '', uid = '' } = pod.metadata;
     const startMs = pod.guest && this.#hasQueues(pod) ? timeOf(pod.status?.startTime) : undefined;
@@ -107,13 +112,14 @@ export class RunLimits implements Controller {
     const known = runs.get(uid);
     const isRunning = kind !== 'deleted' && isLive(pod) && startMs !== undefined;
     if (known !== undefined) {
-      if (isRunning || known.endMs !== undefined) return [];
-      runs.set(uid, { ...known, endMs: clock.nowMs() });
-      return [key];
+      const hasJustEnded = !isRunning && isOpen(known);
+      if (hasJustEnded) runs.set(uid, { ...known, endMs: clock.nowMs() });
+      return hasJustEnded ? [key] : [];
     }
-    if (startMs === undefined || (!owner && maxRunSecondsOf(pod) === undefined)) return [];
+    const mayHaveLimit = owner !== undefined || maxRunSecondsOf(pod) !== undefined;
     // A new leader also counts the Pods that had ended before it listed them.
-    if (!isRunning && kind !== 'added') return [];
+    const isNewRun = isRunning || kind === 'added';
+    if (startMs === undefined || !mayHaveLimit || !isNewRun) return [];
     const endMs = killRequestedMs(pod) ?? timeOf(exitOf(pod)?.finishedAt) ?? startMs;
     // The clock of a node may be wrong, but the Pod started between its admission and now.
     const sinceMs = Math.max(startMs, pod.guest?.admittedAtMs ?? 0);
@@ -127,13 +133,13 @@ export class RunLimits implements Controller {
     const byPod = this.#runs.get(key) ?? new Map<string, PodRun>();
     const runs = [...byPod.values()];
     const nowMs = this.#options.clock.nowMs();
-    const { pod } = runs.findLast(({ endMs }) => endMs === undefined) ?? runs.at(-1) ?? {};
+    const { pod } = runs.findLast(isOpen) ?? runs.at(-1) ?? {};
     const limited = pod && this.#hasQueues(pod) ? await this.#findLimited(pod) : undefined;
     const delayMs =
       limited &&
       (await this.#enforce(limited, runs, nowMs).catch((error: unknown) => {
         if (!isKubeError(error, 'forbidden', 'invalid', 'notFound')) throw error;
-        return this.#warn(limited, error.message);
+        return this.#warnAndRetry(limited, error.message);
       }));
     for (const run of runs) if (run.endMs !== undefined) byPod.delete(run.pod.metadata.uid ?? '');
     if (this.#runs.get(key)?.size === 0) this.#runs.delete(key);
@@ -173,28 +179,27 @@ export class RunLimits implements Controller {
   /** Records the runs that have ended, or stops the object. Returns the delay of the next check. */
   async #enforce(limited: Limited, runs: readonly PodRun[], nowMs: number) {
     const { ref, object } = limited;
-    if (Number.isNaN(limited.maxSeconds))
-      return this.#warn(
+    const isMalformed = Number.isNaN(limited.maxSeconds);
+    if (isMalformed)
+      return this.#warnAndRetry(
         limited,
         'write its value as a positive number without a unit, such as "600"',
       );
     const maxSeconds = Math.max(limited.maxSeconds, ...this.#limitsWhenAdmitted(limited, runs));
     const seconds = decideRunSeconds(object, runs, nowMs);
-    const isRunning = runs.some(({ endMs }) => endMs === undefined) && !isStopped(object);
+    const isRunning = runs.some(isOpen) && !isStopped(object);
     if (isRunning && seconds >= maxSeconds)
       return await this.#stop({ ...limited, maxSeconds }, nowMs);
-    const mayGoOn = ref !== PODS && (isSuspended(object) || !isStopped(object));
-    if (mayGoOn && runs.some(({ endMs }) => endMs !== undefined))
+    const mayRunAgain = ref !== PODS && (isSuspended(object) || !isStopped(object));
+    if (mayRunAgain && !runs.every(isOpen))
       await this.#patch(limited, runRecord(object, seconds, nowMs));
     const leftMs = Math.ceil((maxSeconds - seconds) * 1000);
     return isRunning ? Math.min(leftMs, LONGEST_DELAY_MS) : undefined;
   }
 
-  /**
-   * Returns the limits with which the running Pods were admitted. A later, lower label spares them.
-   */
+  /** Returns the limits with which the running Pods were admitted. A later, lower label spares them. */
   #limitsWhenAdmitted({ ref }: Limited, runs: readonly PodRun[]): ReadonlySet<number> {
-    const running = runs.filter(({ endMs }) => endMs === undefined);
+    const running = runs.filter(isOpen);
     return new Set(
       running.flatMap(({ pod }) => {
         // The admission of a gang's member records the limit of the gang's owner, such as a JobSet.
@@ -236,7 +241,7 @@ export class RunLimits implements Controller {
     if (pod === undefined || pod.metadata.uid !== metadata.uid) return undefined;
     const order = { cause: 'runLimit', why, nowMs } as const;
     const outcome = await killTask(this.#options, taskViewOf(pod), order);
-    return outcome.kind === 'blocked' ? this.#warn(limited, outcome.message) : undefined;
+    return outcome.kind === 'blocked' ? this.#warnAndRetry(limited, outcome.message) : undefined;
   }
 
   async #patch({ ref, object }: Limited, annotations: object, more = {}): Promise<void> {
@@ -244,7 +249,8 @@ export class RunLimits implements Controller {
     await this.#options.kube.patch(ref, keyOf(object), 'merge', { metadata, ...more });
   }
 
-  #warn(limited: Limited, why: string): number {
+  /** Returns the delay of the retry. */
+  #warnAndRetry(limited: Limited, why: string): number {
     this.#event(
       limited,
       'RunLimitIgnored',

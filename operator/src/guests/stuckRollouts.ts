@@ -41,10 +41,7 @@ export interface RolloutOptions extends GuestTools, Omit<ClusterSources, 'nowMs'
 /** An old Pod, and the agent on which the new Pod can start once the old Pod has ended. */
 interface Predecessor extends Pick<TaskView, 'agent'> {
   readonly task: TaskView;
-  /**
-   * The vacancies whose room or quota the new Pod needs as well. A *vacancy* is the room of an old
-   * Pod that has stopped, which is held for its successor.
-   */
+  /** The vacancies whose room or quota the new Pod needs as well. */
   readonly joined: readonly Vacancy[];
 }
 
@@ -74,10 +71,11 @@ const MAX_SETS = 10_000;
 export class StuckRollouts {
   readonly #options: RolloutOptions;
   readonly #justTried: ExpiringCache<true>;
-  /** By the uid of the new Pod. */
+  /** By the uid of the new Pod. It shows whether the eviction for that Pod was in vain. */
   readonly #afterEviction: ExpiringCache<AfterEviction>;
-  /** The keys of these two caches come from `attemptOf`. */
+  /** By `attemptOf`. It shows whether a Pod has made up for the last eviction yet. */
   readonly #beforeEviction: ExpiringCache<Progress | undefined>;
+  /** By `attemptOf`. */
   readonly #notes: ExpiringCache<string | undefined>;
 
   constructor(options: RolloutOptions) {
@@ -92,9 +90,7 @@ export class StuckRollouts {
   readonly noteOn = ({ deployment }: Rollout): string | undefined =>
     this.#notes.get(attemptOf(deployment));
 
-  /**
-   * A step of a PodSet's reconcile. It acts for the first Pod of the new template that has waited.
-   */
+  /** A step of a PodSet's reconcile. It acts for the first Pod of the new template that has waited. */
   readonly makeRoom = async ({ key, rollout, pending, entries }: PodSetQueue): Promise<void> => {
     if (rollout === undefined) return;
     const nowMs = this.#options.clock.nowMs();
@@ -105,7 +101,8 @@ export class StuckRollouts {
     this.#justTried.set(key, true, PATIENCE_MS);
     const demand = due.find(({ pod }) => replicaSetOf(pod) === rollout.deployment.current);
     if (demand === undefined) return;
-    this.#notes.set(attemptOf(rollout.deployment), await this.#advance(rollout, demand), NOTE_MS);
+    const note = await this.#advance(rollout, demand);
+    this.#notes.set(attemptOf(rollout.deployment), note, NOTE_MS);
   };
 
   #gather({ deployment, vacancies }: Rollout, pod: GuestPod): RolloutFacts {
@@ -127,9 +124,14 @@ export class StuckRollouts {
     const step = decideRolloutStep(facts);
     // The last eviction is remembered until a Pod has made up for it. While its room is held, the
     // cache may still show the evicted Pod as serving.
-    const owed = facts.hasVacancy || isOwedPod(facts) ? facts.beforeEviction : undefined;
-    this.#beforeEviction.set(attemptOf(rollout.deployment), owed, REPEAT_MS);
-    if (this.#joinVacancies(rollout, demand)) return undefined;
+    const isUnsettled = facts.hasVacancy || isOwedPod(facts);
+    const remembered = isUnsettled ? facts.beforeEviction : undefined;
+    this.#beforeEviction.set(attemptOf(rollout.deployment), remembered, REPEAT_MS);
+    const joinable = joinableVacancies(rollout, demand);
+    if (joinable !== undefined) {
+      this.#options.successors.join(joinable, replicaSetOf(pod));
+      return undefined;
+    }
     if (step.kind === 'wait') return step.note;
     if (!facts.ofOwner.gated.includes(pod)) return undefined;
     if (this.#wasEvictionInVain(pod, facts))
@@ -142,7 +144,8 @@ export class StuckRollouts {
     const inPreferredPools = wait && findFor(withPoolWait(group, wait.pools));
     const found = inPreferredPools ?? findFor(group);
     if (found) return await this.#evict(rollout, demand, found);
-    if (!rollout.growsTo) return undefined;
+    const isNewPodLarger = Boolean(rollout.growsTo);
+    if (!isNewPodLarger) return undefined;
     return 'the rollout evicts no old Pod, because the larger new Pod would not fit in its place; free the rest on the node of an old Pod, add capacity, or request less';
   }
 
@@ -151,32 +154,13 @@ export class StuckRollouts {
     const last = this.#afterEviction.get(pod.metadata.uid ?? '');
     if (last === undefined) return false;
     // A service that has lost all its other Pods meanwhile has rightly used the room for an old one.
-    const { others, renewed } = last;
+    const { others, renewed: newPodsServingThen } = last;
     const wasDown = others.length > 0 && !uidsIn(facts).some((uid) => others.includes(uid));
     // Another new Pod may have taken the room, which is progress too.
-    return !wasDown && progressOf(facts).renewed <= renewed;
+    return !wasDown && progressOf(facts).renewed <= newPodsServingThen;
   }
 
-  /** Joins the vacancies of one agent if the new Pod is too large for each, but fits in them together. */
-  #joinVacancies({ vacancies }: Rollout, { pod, task: { group } }: GuestDemand): boolean {
-    const small = vacancies.filter(
-      ({ old, isUnusable, isRoomless }) =>
-        isUnusable &&
-        !isRoomless &&
-        old.role === group.role &&
-        old.tier === group.tier &&
-        !fits(group.resources, old.resources),
-    );
-    const parts = [...Map.groupBy(small, ({ old }) => old.agent).values()]
-      .flatMap(prefixesOf)
-      .find((some) => fits(group.resources, sumOf(some.map(({ old }) => old.resources))));
-    if (parts) this.#options.successors.join(parts, replicaSetOf(pod));
-    return parts !== undefined;
-  }
-
-  /**
-   * Holds the room of an old Pod for the new one, and evicts it. Returns a note if that is refused.
-   */
+  /** Holds the room of an old Pod for the new one, and evicts it. Returns a note if that is refused. */
   async #evict(
     rollout: Rollout,
     { pod, task }: GuestDemand,
@@ -265,6 +249,21 @@ export class StuckRollouts {
     }
     return undefined;
   }
+}
+
+/** Returns vacancies of one agent if the new Pod is too large for each, but fits in them together. */
+function joinableVacancies({ vacancies }: Rollout, { task: { group } }: GuestDemand) {
+  const small = vacancies.filter(
+    ({ old, isUnusable, isRoomless }) =>
+      isUnusable &&
+      !isRoomless &&
+      old.role === group.role &&
+      old.tier === group.tier &&
+      !fits(group.resources, old.resources),
+  );
+  return [...Map.groupBy(small, ({ old }) => old.agent).values()]
+    .flatMap(prefixesOf)
+    .find((some) => fits(group.resources, sumOf(some.map(({ old }) => old.resources))));
 }
 
 /** Each edit of a Deployment begins a new attempt to roll it out. */

@@ -18,10 +18,7 @@ import {
 import { isTaken, roomBeside } from '../capacity/roomFor.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 
-/**
- * The sums and lookups over the whole cluster that decisions about jobs need. They are computed
- * once per snapshot, and all jobs share them.
- */
+/** Sums and lookups over the whole cluster. They are computed once per snapshot, and shared by all jobs. */
 export interface ClusterFigures {
   readonly consumption: RoleConsumption;
   readonly roomOn: (agent: AllocatorAgent) => AgentRoom;
@@ -63,10 +60,7 @@ function ledgerFor(snapshot: AllocatorSnapshot, promises: Promises, holds: reado
   return quotaLedgerOf({ roles: snapshot.roles, holds, factsOf }, promises);
 }
 
-/**
- * Returns the quota that is promised to work which has not started: to holds, to other coming starts,
- * and to the rollbacks of updates. It is read once per snapshot.
- */
+/** Returns the promises to holds, to other coming starts, and to the rollbacks of updates. */
 export const quotaLedgerAt = memoize(({ snapshot, promises = NO_PROMISES }: GatheredSnapshot) =>
   ledgerFor(snapshot, promises, holdsIn(snapshot)),
 );

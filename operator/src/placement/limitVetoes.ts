@@ -1,8 +1,6 @@
 // Checks whether one more task would take its role, or an ancestor role, above a limit. `limitVeto`
 // checks the limits of roles, and `tierLimitVeto` their limits for one tier.
-//
-// Beside what roles consume, the checks count *promises*: quota that is kept for instances which have
-// not started yet, and for the rollback of an update that has made its job smaller.
+// Both count promises too, including the quota that is kept for the rollback of an update.
 
 import type { WaitCause } from '../../../common/model/causes/waitCause.ts';
 import { entryOf, memoize } from '../../../common/model/memo.ts';
@@ -58,11 +56,7 @@ export function limitVeto(
   });
 }
 
-/**
- * Returns true if the task exceeds a limit only because of the rollback quota of other jobs.
- * Returns false if the task exceeds a limit even without that quota; the `RoleLimit` check reports
- * that case.
- */
+/** True if the task exceeds a limit only because of the rollback quota of other jobs. */
 export function isKeptForRollback(use: QuotaUse, request: QuotaRequest): boolean {
   const { rollbacks, all, ofInstances } = promisesFor(use, request);
   return (

@@ -12,10 +12,8 @@ interface RankedNode extends ShareNode {
 }
 
 /**
- * Predicts the order in which the allocator would serve roles if their allocations changed. Two
- * roles are compared at the level of the role tree where their paths split: `eng/web` and `ops/db`
- * are compared as `eng` and `ops`. A role below its guarantee goes first. Otherwise the role with
- * the lower weighted share goes first.
+ * Predicts the order in which the allocator would serve roles if their allocations changed. At the
+ * level of two roles, one below its guarantee goes first, or else the one with the lower weighted share.
  */
 export class RoleOrder {
   readonly #tree: ShareTree;
@@ -23,11 +21,7 @@ export class RoleOrder {
   readonly #nodes = new Map<number, RankedNode>();
   readonly #paths = new Map<RolePath, readonly RankedNode[]>();
 
-  /**
-   * The parameter `available` is the room to divide among the roles. A role counts as below its
-   * guarantee only if this room has a resource that the role needs to reach the guarantee. Other
-   * resources would not help the role to reach it.
-   */
+  /** `available` is the room to divide. A guarantee counts as unmet only for resources that it has. */
   constructor(tree: ShareTree, available: Resources) {
     this.#tree = tree;
     this.#available = available;
@@ -41,10 +35,7 @@ export class RoleOrder {
     for (const node of this.#pathOf(role)) this.#rank(node, subtract(node.allocated, amounts));
   }
 
-  /**
-   * Returns a negative number if `left` goes first, a positive number if `right` does, and 0 for a
-   * tie.
-   */
+  /** Returns a negative number if `left` goes first, and 0 for a tie. */
   compare(left: RolePath, right: RolePath): number {
     const [first, second] = this.#siblingAncestors(left, right);
     if (first === undefined || second === undefined) return 0;

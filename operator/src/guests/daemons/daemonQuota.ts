@@ -35,7 +35,7 @@ const onItsNode = (pod: Pod): TaskView => ({
 });
 
 /**
- * Lists the quota that is reserved (*promised*) for DaemonSets, so that no other task takes it. A
+ * Lists the quota that is promised to DaemonSets, so that no other task takes it. A
  * Pod counts in its role's use only once it is bound. Until then, there are promises to:
  * - gated Pods for which `DaemonController` has set `hasQuota`;
  * - admitted Pods that kube-scheduler has yet to bind;
@@ -74,7 +74,7 @@ export class DaemonQuota {
     const { revisePod, onRelease } = this.#options;
     const replacesEnded = this.#ended.delete(slotOf(task));
     const hadQuota = task.pod.hasQuota === true;
-    if (hasQuota !== hadQuota) revisePod(keyOf(task.pod), (held) => ({ ...held, hasQuota }));
+    if (hasQuota !== hadQuota) revisePod(keyOf(task.pod), (cached) => ({ ...cached, hasQuota }));
     if (replacesEnded || (hadQuota && !hasQuota)) onRelease();
   }
 

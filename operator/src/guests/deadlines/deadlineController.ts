@@ -14,10 +14,7 @@ import { isLive } from '../rules/members.ts';
 import { decideDeadline, hasCredit, nearMsOf } from './decideDeadline.ts';
 import { FIELD_MANAGER } from './decideManagers.ts';
 
-/**
- * Jobs are not watched. One that has lost no Pod for a minute is read again after a minute, and so
- * on, within these bounds.
- */
+/** Jobs are polled. The delay is the time since the Job last lost a Pod, within these bounds. */
 const CHECK_MS = { min: 1_000, max: 240_000 };
 const MAX_JOBS = 50_000;
 const PAGE_SIZE = 200;
@@ -89,7 +86,8 @@ export class DeadlineController implements Controller {
     }
     const quietMs = decidedMs - (this.#quietSinceMs.get(key) ?? 0);
     const untilNearMs = nearMsOf(job) - decidedMs;
-    const delayMs = Math.min(CHECK_MS.max, quietMs, untilNearMs > 0 ? untilNearMs : quietMs);
+    const untilExtensionMs = untilNearMs > 0 ? untilNearMs : Infinity;
+    const delayMs = Math.min(CHECK_MS.max, quietMs, untilExtensionMs);
     return { kind: 'requeueAfter', delayMs: Math.max(CHECK_MS.min, delayMs), restMs: CHECK_MS.min };
   }
 

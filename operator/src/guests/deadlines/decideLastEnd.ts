@@ -8,6 +8,7 @@ import { deadlineOf, maxAheadMs } from './decideDeadline.ts';
 
 /** What a Job says about the run time of its Pods. */
 export interface JobLimits {
+  /** `ownMs` is the duration that its author wrote, and `endMs` the end unless Mezzo extends it. */
   readonly deadline: ReturnType<typeof deadlineOf>;
   /** Kueue's limit. */
   readonly maxRunSeconds: number | undefined;
@@ -43,17 +44,19 @@ interface Facts {
 export function decideLastEnd(facts: Facts): (startMs: number) => number {
   const { pods, limitsOf, hasQueues, minCount, nowMs } = facts;
   const waiting = pods.filter(({ guest }) => guest.isWaiting);
-  const sinceMs = waiting.reduce((first, pod) => Math.min(first, createdMsOf(pod)), nowMs);
-  const byDeadline = (pod: GuestPod, job: JobLimits | undefined, startMs: number): number => {
+  const waitsSinceMs = waiting.reduce((first, pod) => Math.min(first, createdMsOf(pod)), nowMs);
+  const endByJobDeadline = (pod: GuestPod, job: JobLimits | undefined, startMs: number): number => {
     if (job?.deadline === undefined) return Infinity;
     const { ownMs, endMs } = job.deadline;
-    // A Job that was resumed since it was read has a new start, and new Pods.
+    // If the Job was resumed since it was read, its deadline has begun anew with its new Pods.
     if (waiting.length === 0) return Math.max(endMs, createdMsOf(pod) + ownMs);
     // Mezzo extends the deadline whenever Pods wait and none runs. So the deadline bounds the run
-    // only if all Pods start together. Some extension is granted in advance, and comes on top.
-    const startsWhole =
+    // only if all Pods start together.
+    const startTogether =
       waiting.length === pods.length && Math.max(job.pods, pods.length) <= minCount;
-    return startsWhole ? Math.max(endMs, startMs + ownMs + maxAheadMs(nowMs - sinceMs)) : Infinity;
+    if (!startTogether) return Infinity;
+    const extendedInAdvanceMs = maxAheadMs(nowMs - waitsSinceMs);
+    return Math.max(endMs, startMs + ownMs + extendedInAdvanceMs);
   };
   const jobs = pods.map(limitsOf);
   return (startMs) =>
@@ -61,8 +64,8 @@ export function decideLastEnd(facts: Facts): (startMs: number) => number {
       const queueSeconds = hasQueues ? queueLimitOf(pod, jobs[at]) : undefined;
       const podSeconds = pod.spec.activeDeadlineSeconds ?? Infinity;
       const runMs = 1000 * Math.min(podSeconds, queueSeconds || Infinity);
-      const ownEndMs = (timeOf(pod.status?.startTime) ?? startMs) + runMs;
-      return Math.max(last, Math.min(ownEndMs, byDeadline(pod, jobs[at], startMs)));
+      const endByRunLimit = (timeOf(pod.status?.startTime) ?? startMs) + runMs;
+      return Math.max(last, Math.min(endByRunLimit, endByJobDeadline(pod, jobs[at], startMs)));
     }, 0);
 }
 

@@ -59,22 +59,27 @@ export function decideOwnerTerms(facts: OwnerFacts): (pod: Pod) => OwnerTerms {
     memberOf(pod)?.name ??
     settingOf(pod, GUEST_SETTING.gang) ??
     settingOf(pod, KUEUE_SETTING.group);
-  const begun = facts.pods.filter((pod) => isLive(pod) && !hasAdmissionGate(pod));
-  const begunAlone = new Set(begun.filter((pod) => !startedInGang(pod)).map(gangNameOf));
-  const runningMemberOf = new Map(begun.filter(startedInGang).map((pod) => [gangNameOf(pod), pod]));
-  const formsJobGang = hasQueues && owner.kind === BATCH_JOBS.kind;
-  const progress = formsJobGang && !beganAlone(facts) ? progressOf(facts) : undefined;
+  const running = facts.pods.filter((pod) => isLive(pod) && !hasAdmissionGate(pod));
+  const gangsWithLonePods = new Set(running.filter((pod) => !startedInGang(pod)).map(gangNameOf));
+  const runningMemberOf = new Map(
+    running.filter(startedInGang).map((pod) => [gangNameOf(pod), pod]),
+  );
+  const isJobGang = hasQueues && owner.kind === BATCH_JOBS.kind && !beganAlone(facts);
+  const jobProgress = isJobGang ? progressOf(facts) : undefined;
   return (pod) => {
     if (!isInGang(pod)) return shared;
     const name = gangNameOf(pod);
-    const peer = runningMemberOf.get(name);
-    const record = peer && admittedAsOf(peer);
-    const started = record && { role: record.role, priority: record.priority };
-    if (begunAlone.has(name)) return { ...shared, started };
-    let gangSize: number | undefined;
-    if (progress && record) gangSize = sizeOfRunningGang(record.gangSize, progress);
-    else if (progress) gangSize = sizeOfNewGang(top, pod, progress);
-    return { ...shared, started, member: memberOf(pod), gangSize };
+    const runningMember = runningMemberOf.get(name);
+    const admission = runningMember && admittedAsOf(runningMember);
+    const started = admission && { role: admission.role, priority: admission.priority };
+    if (gangsWithLonePods.has(name)) return { ...shared, started };
+    const terms = { ...shared, started, member: memberOf(pod) };
+    // Only the size of a Job's gang is derived here.
+    if (jobProgress === undefined) return { ...terms, gangSize: undefined };
+    const gangSize = admission
+      ? sizeOfRunningGang(admission.gangSize, jobProgress)
+      : sizeOfNewGang(top, pod, jobProgress);
+    return { ...terms, gangSize };
   };
 }
 

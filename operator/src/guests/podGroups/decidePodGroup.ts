@@ -21,9 +21,7 @@ export interface PodGroupSpec {
 /** The other members of a group that has room are admitted within this time. */
 export const ADMIT_GROUP_MS = 2_000;
 
-/**
- * Returns how many of a PodGroup's live Pods Mezzo admits together, and whether it may bind them.
- */
+/** Returns how many of a PodGroup's live Pods Mezzo admits together, and whether it may bind them. */
 export function decidePodGroup(spec: PodGroupSpec, pods: readonly Pod[]): GroupReading {
   const { minCount = 1 } = spec.schedulingPolicy?.gang ?? {};
   const mayBind = !spec.schedulingConstraints && !spec.parentCompositePodGroupName;

@@ -1,5 +1,4 @@
-// Mezzo holds room for a large task only if the task would otherwise starve. That is so once smaller
-// tasks overtake it, by taking each gap before the gap is large enough.
+// A large task accumulates room only once smaller tasks overtake it, and so would starve it.
 
 import { minimumSizeOf } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
@@ -11,9 +10,8 @@ interface Wait {
   readonly sinceMs: number;
   readonly pool: string | undefined;
   /**
-   * Set if the last task that started with the group's role, tier and priority was ahead of the group
-   * in their queue. Such tasks that started until `untilMs` overtook nobody. `areMore` is true if more
-   * of them wait ahead of the group, so that no turn of the role would have gone to the group.
+   * Set if tasks of the group's role, tier and priority were ahead of it in the queue. Those that
+   * started until `untilMs` overtook nobody. `areMore` is true if more of them still wait ahead of it.
    */
   readonly ahead?: { readonly untilMs: number; readonly areMore: boolean } | undefined;
 }
@@ -40,13 +38,13 @@ export function isOvertaken(
     .tasksOfJob(group.jobUid)
     .reduce((latest, task) => Math.max(latest, task.createdAtMs), sinceMs);
   const isBehindInQueue = ahead?.areMore && ahead.untilMs > sinceMs;
-  // A kind has the running tasks of one role, tier and priority. Its classes divide them further.
+  // Each entry has the running tasks of one role, tier and priority (`rank`), divided into `classes`.
   return index.kinds().some(({ rank, classes }) => {
     forecast.visits += 1;
     const isOwnRole = rank.role === group.role;
-    // It is positive if the group has the higher rank.
-    const byRank = compareRanks(group, rank);
-    const aheadUntilMs = ahead !== undefined && byRank === 0 ? ahead.untilMs : 0;
+    const groupsLead = compareRanks(group, rank);
+    const hasSameRank = groupsLead === 0;
+    const aheadUntilMs = ahead !== undefined && hasSameRank ? ahead.untilMs : 0;
     const fromMs = isOwnRole ? Math.max(ownSinceMs, aheadUntilMs) : sinceMs;
     const hasStarted = [...classes.values()].some(
       (taskClass) =>
@@ -55,8 +53,11 @@ export function isOvertaken(
         !fits(needed, taskClass.resources),
     );
     if (!hasStarted || rank.tier === 'revocable') return false;
-    if (byRank !== 0) return byRank > 0;
+    // A smaller task has started. Should the group have gone first?
+    if (!hasSameRank) return groupsLead > 0;
     if (isOwnRole || forecast.isServedFirst(group)) return true;
-    return !isBehindInQueue && order.compareShares(rank.role, group.role, pool) > 0;
+    // A turn of the group's role would have gone to the tasks ahead of it.
+    if (isBehindInQueue) return false;
+    return order.compareShares(rank.role, group.role, pool) > 0;
   });
 }

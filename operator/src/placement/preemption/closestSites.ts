@@ -1,6 +1,6 @@
 /**
  * The members of a gang communicate faster if they run close together. `closestSites` proposes sets
- * of agents for that. A *level* is a topology label, such as the block or the rack, and a *domain* is
+ * of agents for that. Here a *level* is a topology label, such as the block or the rack, and a *domain* is
  * the agents with one value of it. The members come in *batches* of equal tasks.
  */
 
@@ -26,6 +26,7 @@ export interface Site {
 /** The number of domains of one level that are tried, the fullest and the emptiest in equal parts. */
 const MAX_TRIED = 32;
 const MAX_COUNTED = 1_000_000;
+const NO_LABEL = false;
 
 type Levels = readonly string[];
 /** Returns how many members fit in the free room of some agents. */
@@ -51,7 +52,9 @@ export function levelsOf(whole: Whole | undefined, domains: readonly Domain[]): 
  * that lacks the last label is a domain of its own.
  */
 const pathOf = ({ id, attributes }: AllocatorAgent, levels: Levels): string =>
-  JSON.stringify(levels.map((key, at) => attributes[key] ?? (at === levels.length - 1 && [id])));
+  JSON.stringify(
+    levels.map((key, at) => attributes[key] ?? (at === levels.length - 1 ? [id] : NO_LABEL)),
+  );
 
 const divide = (agents: Domain, levels: Levels): Domain[] =>
   [...Map.groupBy(agents, (agent) => pathOf(agent, levels))]
@@ -89,20 +92,21 @@ export function* closestSites(
     0,
   );
   for (let depth = levels.length; depth >= 0; depth--) {
-    const outer = levels.slice(0, depth);
-    const inner = levels.slice(depth);
+    const wider = levels.slice(0, depth);
+    const narrower = levels.slice(depth);
     const roomy = usable
-      .flatMap((agents) => divide(agents, outer))
+      .flatMap((agents) => divide(agents, wider))
       .filter((agents) => roomIn(agents) >= count)
       .sort((left, right) => roomIn(left) - roomIn(right));
     forecast.visits += usable.flat().length;
-    const fullestAndEmptiest = roomy.toSpliced(MAX_TRIED / 2, roomy.length - MAX_TRIED);
-    // Later batches may fit in the gaps that the first leaves. If not, they need room of that size too.
-    const sizes = inner.length === 0 ? [] : new Set([count, countOfAll]);
+    const skippedInMiddle = Math.max(0, roomy.length - MAX_TRIED);
+    const fullestAndEmptiest = roomy.toSpliced(MAX_TRIED / 2, skippedInMiddle);
+    // Try subdomains for the first batch alone, whose gaps the others may fit into, and then for all.
+    const memberCounts = narrower.length === 0 ? [] : new Set([count, countOfAll]);
     for (const agents of fullestAndEmptiest) {
-      for (const members of sizes)
-        yield siteOn(fewestDomains(agents, members, { levels: inner, roomIn }), levels);
-      yield siteOn(agents, outer);
+      for (const members of memberCounts)
+        yield siteOn(fewestDomains(agents, members, { levels: narrower, roomIn }), levels);
+      yield siteOn(agents, wider);
     }
   }
 }
@@ -122,8 +126,9 @@ function fewestDomains(
   const unused = divide(agents, [level]).sort((left, right) => roomIn(left) - roomIn(right));
   const taken: AllocatorAgent[] = [];
   for (let left = members; unused.length > 0; ) {
-    const last = unused.find((domain) => roomIn(domain) >= left);
-    if (last !== undefined) return [...taken, ...fewestDomains(last, left, { levels, roomIn })];
+    const fullestThatFits = unused.find((domain) => roomIn(domain) >= left);
+    if (fullestThatFits)
+      return [...taken, ...fewestDomains(fullestThatFits, left, { levels, roomIn })];
     const emptiest = unused.pop() as Domain;
     taken.push(...emptiest);
     left -= roomIn(emptiest);

@@ -1,8 +1,5 @@
-/**
- * Finds room for a gang, whose members start together or not at all (`draftGang`). A *draft* is the
- * provisional plan for one member, and `Wanted.whole` describes the gang. The members come in
- * *batches* of equal tasks. A *domain* is a set of agents on which the gang could run together.
- */
+// Finds room for a gang, whose members start together or not at all. The members come in *batches*
+// of equal tasks. A *domain* is a set of agents on which the gang could run together.
 
 import type { WaitCauseOf } from '../../../../common/model/causes/waitCause.ts';
 import { type MemberBatch, sizeOfBatches } from '../../../../common/model/gang.ts';
@@ -15,7 +12,7 @@ import { quotaVeto } from '../quotaChecks.ts';
 import { fitsWhenEmpty, roomWhenEmpty } from '../roomWhenEmpty.ts';
 import { refusalOf } from './agentObstacle.ts';
 import { compareDamage, sortByRank } from './damage.ts';
-import { blameIn, type Domain, inPoolOrder, stepOf } from './draftFreeRoom.ts';
+import { blameIn, type Domain, inPoolOrder, stepOf as poolRankOf } from './draftFreeRoom.ts';
 import { type Drafted, joinDrafted, undraft, type Wanted, type Whole } from './draftRoom.ts';
 import type { Forecast } from './forecast.ts';
 import { hasVictims } from './hasVictims.ts';
@@ -28,18 +25,15 @@ import type { PreemptionState } from './state.ts';
 /** The search stops once it has found this many topology domains that fit the whole gang. */
 const MAX_DOMAINS_COMPARED = 4;
 
-/**
- * Groups the agents by the gang's pool and topology domain. If a member of the gang already has an
- * agent, returns only the domain of that agent.
- */
+/** Groups the agents by pool and topology domain. If a member has an agent, returns only its domain. */
 export function domainsOf(
   forecast: Forecast,
   agents: Domain,
   { topologyKey, choosesPool, members: [id] }: Whole,
 ): readonly Domain[] {
-  const member = id && forecast.agents.get(id);
+  const agentOfMember = id && forecast.agents.get(id);
   const divide = (some: Domain, valueOf: (agent: AllocatorAgent) => string | undefined) => {
-    const fixed = member && valueOf(member);
+    const fixed = agentOfMember && valueOf(agentOfMember);
     return [...Map.groupBy(some, valueOf)]
       .filter(([value]) => value !== undefined && (fixed === undefined || value === fixed))
       .sort(([left = ''], [right = '']) => comparePaths(left, right))
@@ -55,7 +49,7 @@ export function domainsOf(
  * members get room, or none does.
  *
  * 1. Sort the domains. A domain comes first if it is large enough for all waiting instances. Then
- *    the order of the pools decides, then the gang's failures, and then the role's reserved room.
+ *    the order of the pools decides, then the gang's failures there, and then the role's reserved room.
  * 2. Take the first domain that has enough room without victims, and move the members as close
  *    together as free room allows (`closestSites`).
  * 3. Otherwise allow victims. In the first pools where they help, take the domain where the
@@ -81,36 +75,42 @@ export function draftGang(
   const mayPreempt =
     booksFor(state, group)?.hasIdle(group.role) ||
     batches.some((batch) => hasVictims(state, batch.group, wanted).now);
-  const tried: (Drafted & { readonly agents: Domain; readonly effort: number })[] = [];
+  const tried: TriedDomain[] = [];
   const successes = () => tried.filter(({ drafts }) => drafts.length === wanted.tasks);
-  for (const preempts of mayPreempt ? [false, true] : [false])
+  for (const withVictims of mayPreempt ? [false, true] : [false])
     for (const agents of domains) {
       if (successes().length === MAX_DOMAINS_COMPARED) break;
-      const effort = forecast.effort.left;
-      const drafted = search.draft({ agents }, preempts);
-      const isWhole = drafted.drafts.length === wanted.tasks;
-      const isAsGood = (other: Domain): boolean =>
-        tooSmall.has(other) === tooSmall.has(agents) &&
-        (!choosesPool || stepOf(group, other[0]) === stepOf(group, agents[0]));
-      if (isWhole && !preempts) return search.moveCloser(drafted, domains.filter(isAsGood));
-      if (isWhole && domains.length === 1) return drafted;
+      const effortBefore = forecast.effort.left;
+      const drafted = search.draft({ agents }, withVictims);
+      const allFit = drafted.drafts.length === wanted.tasks;
+      if (allFit && !withVictims) {
+        const equallyGood = domains.filter(
+          (other) =>
+            tooSmall.has(other) === tooSmall.has(agents) &&
+            (!choosesPool || poolRankOf(group, other[0]) === poolRankOf(group, agents[0])),
+        );
+        return search.moveCloser(drafted, equallyGood);
+      }
+      if (allFit && domains.length === 1) return drafted;
       // Undo the attempt, so that the next domain is judged on the same forecast.
       undraft(state, drafted.drafts);
-      tried.push({ ...drafted, agents, effort });
+      tried.push({ ...drafted, agents, effortBefore });
     }
-  const damageOf = ({ rules, agents }: (typeof tried)[number]) => [
+  const damageOf = ({ rules: ruleByVictim, agents }: TriedDomain) => [
     Number(tooSmall.has(agents)),
-    choosesPool ? stepOf(group, agents[0]) : 0,
-    ...state.order.damageOf([...rules.keys()]),
+    choosesPool ? poolRankOf(group, agents[0]) : 0,
+    ...state.order.damageOf([...ruleByVictim.keys()]),
   ];
   const [best] = successes().sort((left, right) => compareDamage(damageOf(left), damageOf(right)));
   if (best !== undefined) {
-    // With the same effort, the search finds the same victims again.
-    forecast.effort.left = best.effort;
+    // Repeat the best attempt. With the same budget of work, it finds the same victims again.
+    forecast.effort.left = best.effortBefore;
     return search.draft(best, true);
   }
   return explainFailure(forecast, joinDrafted(tried), { wanted, batches, ordered, search });
 }
+
+type TriedDomain = Drafted & { readonly agents: Domain; readonly effortBefore: number };
 
 interface Attempt {
   readonly wanted: Wanted;
@@ -182,8 +182,9 @@ function exceededLimit(
     return { ...group, resources: sizeOfBatches(there), pool };
   });
   const ofBatchesWithOnePool = batches.slice(1).flatMap((batch) => {
-    const [only, other] = poolsAmong(forecast.agentsFor(batch.group));
-    return only && !other ? { ...group, resources: sizeOfBatches([batch]), pool: only.name } : [];
+    const [pool, ...otherPools] = poolsAmong(forecast.agentsFor(batch.group));
+    if (pool === undefined || otherPools.length > 0) return [];
+    return { ...group, resources: sizeOfBatches([batch]), pool: pool.name };
   });
   const requests = [inCluster, ...inEachPool, ...ofBatchesWithOnePool];
   return requests.map((request) => quotaVeto(quota, request)).find((found) => found?.limitOf);
@@ -203,14 +204,14 @@ function commonObstacle(
   const ofUsable = [...obstacles].flatMap(([agent, obstacle]) =>
     fitsWhenEmpty(agent, context) ? [obstacle] : [],
   );
-  const [same = []] = [...Map.groupBy(ofUsable, ({ id }) => id)]
+  const [commonest = []] = [...Map.groupBy(ofUsable, ({ id }) => id)]
     .sort(
       ([left, first], [right, other]) => other.length - first.length || comparePaths(left, right),
     )
     .map(([, alike]) => alike);
-  if (same[0] === undefined) return undefined;
+  if (commonest[0] === undefined) return undefined;
   const member = group.gang?.parts ? group.resources : undefined;
-  return { ...refusalOf(same[0]), count: same.length, member };
+  return { ...refusalOf(commonest[0]), count: commonest.length, member };
 }
 
 /**

@@ -4,6 +4,7 @@ import { poolsAmong } from '../../allocator/poolRoles.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import { copiesIn } from '../roomWhenEmpty.ts';
 import { Candidates } from './candidates.ts';
+import type { Domain } from './draftFreeRoom.ts';
 import {
   type Drafted,
   draftRoom,
@@ -26,7 +27,7 @@ const UNBOUNDED = { maxVictims: Number.POSITIVE_INFINITY, maxVisits: Number.POSI
  * Finds victims for the members of a gang. Room for only some members is useless, so the search
  * ignores the usual limits on victims and on work (`maxVictims`, `maxVisits`).
  *
- * A *draft* is the provisional plan for one member. There are two methods:
+ * There are two methods:
  * 1. Compare the agents anew for each member (`draftRoom`).
  * 2. Rank the agents once, and fill one agent after another. This leaves less freed room unused.
  *
@@ -40,20 +41,32 @@ export function draftMembers(
   agents: readonly AllocatorAgent[],
 ): Drafted {
   const isSmall = wanted.tasks * agents.length <= MAX_EXACT;
-  const exact = isSmall ? draftRoom(state, group, { ...wanted, ...UNBOUNDED }, agents) : undefined;
-  if (exact && (exact.drafts.length === 0 || exact.drafts.length === wanted.tasks)) return exact;
-  if (exact) undraft(state, exact.drafts);
+  if (!isSmall) return draftAgentByAgent(state, group, wanted, { agents, isSmall });
+  const drafted = draftRoom(state, group, { ...wanted, ...UNBOUNDED }, agents);
+  if (drafted.drafts.length === 0 || drafted.drafts.length === wanted.tasks) return drafted;
+  undraft(state, drafted.drafts);
+  return draftAgentByAgent(state, group, wanted, { agents, isSmall, noPlan: drafted.noPlan });
+}
+
+/** Method 2. `noPlan` says why method 1 has failed. */
+function draftAgentByAgent(
+  state: PreemptionState,
+  group: TaskGroup,
+  wanted: Wanted,
+  { agents, isSmall, noPlan }: { agents: Domain; isSmall: boolean; noPlan?: Drafted['noPlan'] },
+): Drafted {
   // For a gang that spans pools, these rights only rank the agents. `draftRoom` judges each pool.
-  const [only, other] = poolsAmong(agents);
-  const pool = other === undefined ? only?.name : undefined;
+  const pools = poolsAmong(agents);
+  const pool = pools.length === 1 ? pools[0]?.name : undefined;
   const rights = new Rights(state, group, { ...wanted, pool, isLastResort: true });
-  const places = new Map(agents.map((agent) => [agent, mostPlaces(state, group, rights, agent)]));
+  const mostOn = new Map(agents.map((agent) => [agent, mostMembers(state, group, rights, agent)]));
   const { changesAtMs } = rights;
-  let drafted: Drafted = { ...NOTHING_DRAFTED, noPlan: exact?.noPlan, changesAtMs };
-  if ([...places.values()].reduce((sum, count) => sum + count, 0) < wanted.tasks) return drafted;
+  let drafted: Drafted = { ...NOTHING_DRAFTED, noPlan, changesAtMs };
+  const mostInAll = [...mostOn.values()].reduce((sum, count) => sum + count, 0);
+  if (mostInAll < wanted.tasks) return drafted;
   const candidates = new Candidates(state, group, { agents, rights, heedsBudgets: false });
   const ranked = [...candidates.promisingAgents()];
-  if (isSmall) ranked.sort((left, right) => (places.get(right) ?? 0) - (places.get(left) ?? 0));
+  if (isSmall) ranked.sort((left, right) => (mostOn.get(right) ?? 0) - (mostOn.get(left) ?? 0));
   for (const first of ranked.slice(0, isSmall ? MAX_FIRST_AGENTS : 1)) {
     undraft(state, drafted.drafts);
     const order = [first, ...ranked.filter((agent) => agent !== first)];
@@ -87,6 +100,7 @@ function fillAgentsInOrder(
       if (obstacles.skipReasonFor(agent)) continue;
       const rest = { ...wanted, ...UNBOUNDED, tasks, isLastResort };
       const part = draftRoom(state, candidates.group, rest, [agent]);
+      // New victims may have removed the obstacles that were counted so far.
       if (part.drafts.length > 0) obstacles = new SharedObstacles(candidates);
       else if (part.deadEnd) obstacles.note(part.deadEnd, agent);
       tasks -= part.drafts.length;
@@ -96,11 +110,8 @@ function fillAgentsInOrder(
   return { ...joinDrafted(parts), ...(tasks === 0 && { noPlan: undefined }) };
 }
 
-/**
- * Returns how many gang members would fit on the agent if all possible victims were gone. Considers
- * only resources.
- */
-function mostPlaces(
+/** Returns how many members the agent's resources would fit if all possible victims were gone. */
+function mostMembers(
   { forecast }: PreemptionState,
   group: TaskGroup,
   rights: Rights,

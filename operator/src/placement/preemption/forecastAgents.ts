@@ -1,4 +1,4 @@
-/** How a `Forecast`, the model of the cluster in a search for victims, reads the agents. */
+/** How a `Forecast` reads the agents. */
 
 import { memoize } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';

@@ -23,9 +23,7 @@ interface Found {
   readonly damage: Damage;
 }
 
-/**
- * The obstacles that no choice of victims removed. `agents` counts the agents that each ruled out.
- */
+/** The obstacles that no choice of victims removed, each with the number of agents that it ruled out. */
 export type Failures = Map<string, { readonly failure: Refusal; agents: number }>;
 
 /**
@@ -71,9 +69,8 @@ export function searchAgents(candidates: Candidates): Found | Failures {
 }
 
 /**
- * Counts how often the search has failed because of a shared obstacle. A shared obstacle affects
- * many agents: for example a role's limit, or a conflicting Pod in a zone. The counts let the
- * search skip agents on which it would fail in the same way.
+ * Counts the failures by obstacles that affect many agents, such as a role's limit or a conflicting
+ * Pod in a zone. The search then skips agents on which it would fail in the same way.
  */
 export class SharedObstacles {
   readonly #candidates: Candidates;
@@ -90,10 +87,7 @@ export class SharedObstacles {
     addCount(this.#failures, this.#keyOf(obstacle, agent), 1);
   }
 
-  /**
-   * Returns the obstacle that justifies skipping `agent`, if any. The obstacle must already have
-   * ruled out `MAX_SAME_FAILURES` similar agents. `#keyOf` defines which agents are similar.
-   */
+  /** Returns an obstacle that has already ruled out `MAX_SAME_FAILURES` agents like this one. */
   skipReasonFor(agent: AllocatorAgent): AgentObstacle | undefined {
     const failuresAt = (obstacle: AgentObstacle) =>
       this.#failures.get(this.#keyOf(obstacle, agent)) ?? 0;
@@ -106,8 +100,8 @@ export class SharedObstacles {
    * For a quota, agents share a key if they have the same pool and taints, and no reservations.
    */
   #keyOf({ id, reach }: AgentObstacle, agent: AllocatorAgent): string {
-    if (typeof reach === 'object')
-      return `${id} ${this.#candidates.domainOf(agent.id, reach.label)}`;
+    const affectsDomain = typeof reach === 'object';
+    if (affectsDomain) return `${id} ${this.#candidates.domainOf(agent.id, reach.label)}`;
     return `${id} ${poolOf(agent).name} ${agent.reservations.length > 0 ? agent.id : JSON.stringify(agent.taints)}`;
   }
 }

@@ -21,6 +21,7 @@ export function noteOnPreemption(noPlan: NoPlan, said: Said): readonly WaitCause
   if (briefly !== undefined) return briefly;
   if (kind === 'blocked' || kind === 'waiting') return causes;
   if (kind === 'noAgent') return said.isAtLimit || said.exceedsAllowed ? causes : [];
+  // The kind is `noVictims`: the possible victims would not make enough room.
   const obstacles = causes.flatMap((cause) =>
     cause.code === 'ObstaclesRemain' ? cause.obstacles : [],
   );

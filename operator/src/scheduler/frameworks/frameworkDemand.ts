@@ -45,15 +45,15 @@ export const REQUEST_MS = 600_000;
 /**
  * Turns the calls of one framework into pending tasks, so that passes can make room for it.
  *
- * 1. `#tasks` has what it waits for: the entries of its last REQUEST call, minus its launches since
- *    then. Without a REQUEST, Mezzo *assumes* tasks (`gatherAssumed`).
- * 2. Tasks with an equal *need* (role, size and template) form a *line*, which has one task group.
+ * 1. `#tasks` has the entries of its last REQUEST minus its launches since, or else assumed tasks.
+ * 2. Tasks with an equal *need* (role, size and template) form a line, which has one task group.
  * 3. `pending` has those tasks of the lines for which room may be made now. While the framework is
  *    disconnected or in a back-off, these are only the tasks that have held room already.
  *
  * Each change ends in `#publish`, which repeats steps 2 and 3.
  */
 export class FrameworkDemand {
+  /** The room that is held for its tasks until it is offered. */
   readonly held: HeldOffers;
   readonly offers: OfferUse;
   /** The back-offs as the status of the Framework has them. */
@@ -80,7 +80,7 @@ export class FrameworkDemand {
   readonly #sinceMs = new WeakMap<Need, number>();
   /** All that the task groups of the lines were built from, apart from their needs. */
   #groupInputs: readonly unknown[] = [];
-  /** The tasks for which room is made. The list stays the same array until it changes. */
+  /** It stays the same array until it changes. */
   pending: readonly Demand[] = [];
 
   /** Continues the preemptions and the back-offs that the object has stored. */
@@ -144,17 +144,17 @@ export class FrameworkDemand {
 
   request(object: FrameworkObject, needs: readonly Need[]): void {
     this.#requestedUntilMs = this.#sources.clock.nowMs() + REQUEST_MS;
-    this.#tasks.replace(needs, this.#heldOn());
+    this.#tasks.replace(needs, this.#readHeldAgents());
     this.refresh(object);
   }
 
   noteAnswer(answer: OfferAnswer): void {
     const [offer] = answer.offers;
-    const before = this.#tasks.all;
-    const heldOn = lazy(() => this.#heldOn());
+    const tasksBefore = this.#tasks.all;
+    const heldOn = lazy(() => this.#readHeldAgents());
     this.held.noteAnswer(answer, this.offers.poolOf(offer), (instance) => heldOn()(instance));
     this.offers.noteAnswer(answer);
-    if (this.#tasks.all === before) return;
+    if (this.#tasks.all === tasksBefore) return;
     // After a declined offer Mezzo may have given up. Refresh now, or a running pass would make the
     // room again.
     if (answer.launches.length === 0) this.refresh(this.#subscriber.object);
@@ -173,16 +173,16 @@ export class FrameworkDemand {
     // Accumulated room would not have come back to the framework if it had been connected.
     const accumulations = this.#sources.holds().accumulated.accumulations(() => false);
     if (accumulations.some(({ places }) => places.some((place) => place.agent === agent))) return;
-    const heldOn = this.#heldOn();
+    const heldOn = this.#readHeldAgents();
     const isHeir = ({ need, instance }: WaitingTask): boolean =>
       need.role === role &&
       equal(need.resources, resources) &&
       (need.agent ?? agent) === agent &&
       !heldOn(instance);
-    const heir =
-      member === undefined && !this.hasRequested()
-        ? this.#tasks.add({ role, resources, revocable: NO_RESOURCES, source: 'lastTask' })
-        : this.#tasks.all.find(isHeir);
+    const knowsNoTasks = member === undefined && !this.hasRequested();
+    const heir = knowsNoTasks
+      ? this.#tasks.add({ role, resources, revocable: NO_RESOURCES, source: 'lastTask' })
+      : this.#tasks.all.find(isHeir);
     if (heir === undefined) return;
     const holder = {
       role,
@@ -202,26 +202,18 @@ export class FrameworkDemand {
 
   /** Reads what changes without a call of the framework. Each pass begins with this. */
   refresh(object: FrameworkObject): void {
-    const { allocation, clock } = this.#sources;
-    const connected = allocation().member(subscriberId(object));
-    for (const role of connected?.roles ?? []) this.#inferLastTask(role);
-    for (const role of connected?.suppressedRoles ?? []) this.historyOf(role).noteSuppressed();
-    for (const history of this.#histories.values())
-      history.forgetSearchUnlessOf(searchSubjectOf(object));
-    if (
-      this.#isResuming &&
-      connected?.roles.some((role) => !connected.suppressedRoles.includes(role))
-    )
-      this.#isResuming = false;
-    const member = this.#isResuming ? undefined : connected;
+    const subscribed = this.#sources.allocation().member(subscriberId(object));
+    this.#refreshHistories(object, subscribed);
+    if (this.#isResuming && subscribed && wantsOffers(subscribed)) this.#isResuming = false;
+    const member = this.#isResuming ? undefined : subscribed;
     this.#subscriber = { object, member: member ?? this.#subscriber.member };
     this.#isConnected = member !== undefined;
-    if (this.#isConnected) this.#connectedAtMs = clock.nowMs();
-    // Room that was made for another tier is given up: new numbers end the holds.
+    // Room that was made for another tier is given up: a hold ends when its task gets a new number.
     if (this.#tier !== frameworkTierOf(object)) this.#tasks.renumber(() => true);
     this.#tier = frameworkTierOf(object);
     if (member !== undefined) {
-      this.#readRoles(member);
+      this.#connectedAtMs = this.#sources.clock.nowMs();
+      this.#updateWantedRoles(member);
       this.offers.noteOverdue();
       this.held.expire();
       if (!this.hasRequested()) this.#assume(member);
@@ -262,7 +254,14 @@ export class FrameworkDemand {
     return this.#sources.clock.nowMs() < this.#requestedUntilMs;
   }
 
-  #readRoles({ roles, suppressedRoles }: AllocatorFramework): void {
+  #refreshHistories(object: FrameworkObject, subscribed: AllocatorFramework | undefined): void {
+    for (const role of subscribed?.roles ?? []) this.#inferLastTask(role);
+    for (const role of subscribed?.suppressedRoles ?? []) this.historyOf(role).noteSuppressed();
+    for (const history of this.#histories.values())
+      history.forgetSearchUnlessOf(searchSubjectOf(object));
+  }
+
+  #updateWantedRoles({ roles, suppressedRoles }: AllocatorFramework): void {
     const former = this.#wantedRoles;
     const suppressed = new Set(suppressedRoles);
     const nowMs = this.#sources.clock.nowMs();
@@ -275,12 +274,9 @@ export class FrameworkDemand {
       if (!suppressed.has(role) && !this.#wantedRoles.has(role)) this.#histories.delete(role);
   }
 
-  /**
-   * Assumes as many tasks in each role as may preempt at a time. Tasks with held room stay if they
-   * fit in it.
-   */
+  /** Assumes as many tasks in each role as may preempt at a time. Those that fit in their held room stay. */
   #assume(member: AllocatorFramework): void {
-    const heldOn = this.#heldOn();
+    const heldOn = this.#readHeldAgents();
     const held = this.#tasks.all.filter(({ instance }) => heldOn(instance) !== undefined);
     const isPaused = this.#sources.clock.nowMs() < this.held.assumesFromMs;
     const needs = [...this.#wantedRoles.keys()].flatMap((role) => {
@@ -289,8 +285,8 @@ export class FrameworkDemand {
       );
       const client = { member, role, history: this.historyOf(role), stated: this.statedSize };
       const need = isPaused ? undefined : gatherAssumed(this.#sources, client);
-      const length = this.held.maxOpen - withRoom.length;
-      return need ? withRoom.concat(Array.from({ length }, () => need)) : withRoom;
+      const missing = this.held.maxOpen - withRoom.length;
+      return need ? withRoom.concat(Array.from({ length: missing }, () => need)) : withRoom;
     });
     this.#tasks.replace(needs, heldOn);
   }
@@ -316,18 +312,24 @@ export class FrameworkDemand {
     return this.#subscriber.object.status?.completed === true || awayMs > PATIENCE_MS;
   }
 
-  /**
-   * Builds the lines and `pending` anew. Unchanged groups and tasks keep their objects, which are
-   * cache keys.
-   */
-  #publish(heldOn = lazy(() => this.#heldOn())): void {
+  /** Rebuilds the lines and `pending`. Unchanged groups and tasks keep their objects, which are cache keys. */
+  #publish(heldOn = lazy(() => this.#readHeldAgents())): void {
+    this.#rebuildLines();
+    const lines = this.#isGone() ? [] : [...this.#lines.values()];
+    const pending = lines.flatMap((line) => this.#demandsOf(line, heldOn));
+    if (isSameList(pending, this.pending)) return;
+    this.held.noteWithdrawn(pending);
+    this.pending = pending;
+  }
+
+  #rebuildLines(): void {
     const { world, clock } = this.#sources;
     const { object, member } = this.#subscriber;
     const { added } = this.held;
     const claims = object.spec.templates?.map(({ name }) => this.#claims.rulesOf(name));
     const inputs = [object.metadata.generation, member, added, claims, world.budgets.list()];
     const former = this.#lines;
-    const isSame = equalJson(inputs, this.#groupInputs);
+    const canReuseGroups = equalJson(inputs, this.#groupInputs);
     this.#lines = new Map();
     this.#groupInputs = inputs;
     for (const [need, tasks] of Map.groupBy(this.#tasks.all, (task) => task.need)) {
@@ -337,7 +339,7 @@ export class FrameworkDemand {
       }
       const line = former.get(need);
       const group =
-        line && isSame
+        line && canReuseGroups
           ? line.group
           : groupOfNeed(world, this.#subscriber, need, {
               added,
@@ -348,11 +350,6 @@ export class FrameworkDemand {
       const sinceMs = wantedMs ?? entryOf(this.#sinceMs, need, () => clock.nowMs());
       this.#lines.set(need, { need, group, tasks, sinceMs });
     }
-    const lines = this.#isGone() ? [] : [...this.#lines.values()];
-    const pending = lines.flatMap((line) => this.#demandsOf(line, heldOn));
-    if (isSameList(pending, this.pending)) return;
-    this.held.noteWithdrawn(pending);
-    this.pending = pending;
   }
 
   #demandsOf(
@@ -386,7 +383,7 @@ export class FrameworkDemand {
       });
   }
 
-  #heldOn(): HeldOn {
+  #readHeldAgents(): HeldOn {
     const { object } = this.#subscriber;
     const stored = storedTasksOf(this.#sources.world.frameworks.get(object.metadata) ?? object);
     const held = new Map(this.held.list().map(({ instance, agent }) => [instance, agent]));
@@ -402,5 +399,8 @@ export const requestedLines = (demand: FrameworkDemand | undefined): readonly Wa
 
 export const countTasks = (lines: readonly WaitingLine[]): number =>
   lines.reduce((sum, { tasks }) => sum + tasks.length, 0);
+
+const wantsOffers = ({ roles, suppressedRoles }: AllocatorFramework): boolean =>
+  roles.some((role) => !suppressedRoles.includes(role));
 
 const demandByTask = new WeakMap<WaitingTask, Demand>();

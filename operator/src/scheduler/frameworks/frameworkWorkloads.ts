@@ -44,6 +44,8 @@ type Options = FrameworkSources &
   Pick<SchedulerTools, 'kube' | 'recorder'> & { readonly trigger: () => void };
 
 const MAX_REQUESTED = 1_000;
+/** The id of a framework that has never subscribed. */
+const NO_ID = '';
 /** The pending tasks of a framework that has no `FrameworkDemand`, as in a process that does not lead. */
 const NOT_KNOWN: readonly Demand[] = [];
 
@@ -66,10 +68,7 @@ const byId = memoize(
 export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   readonly kinds = [FRAMEWORKS.kind];
   readonly version = 0;
-  /**
-   * The roles in which a *silent* framework wants offers: one that has not said what size its tasks
-   * have.
-   */
+  /** The roles in which a *silent* framework, one that has named no size of task, wants offers. */
   silentRoles: readonly RolePath[] = [];
   readonly #options: Options;
   /** Only a leader has entries. */
@@ -82,10 +81,7 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   readonly #finishesTasks = new Set<FrameworkId>();
   /** The latest tasks that each framework has lost. Its status has no field for them. */
   readonly #preempted = new Map<FrameworkId, Workload['records']['preempted']>();
-  /**
-   * The frameworks of the former leader whose demand is not known yet, and until when this leader
-   * waits.
-   */
+  /** Until when a new leader waits to learn what each framework of the former leader wants. */
   readonly #awaitedUntilMs = new Map<FrameworkId, number>();
   /** The time by which each framework of the former leader should be back. Its entries never change. */
   #returnsByMs: ReadonlyMap<FrameworkId, number> = new Map();
@@ -105,13 +101,9 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
     });
   }
 
-  /**
-   * Takes over the frameworks of the former leader. From then on, it also keeps the room of a task
-   * that ends while its framework reconnects. A new leader calls this method before it places
-   * anything.
-   */
+  /** Takes over the frameworks of the former leader. A new leader calls this before it places anything. */
   inherit(): void {
-    const { world, clock, allocation } = this.#options;
+    const { world, clock } = this.#options;
     for (const [id, { status }] of byId(world.frameworks.list())) {
       if (status?.reclaim?.finishesTasks) this.#finishesTasks.add(id);
       const seenMs = status?.connected ? clock.nowMs() : timeOf(status?.disconnectedAt);
@@ -119,13 +111,19 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
         this.#awaitedUntilMs.set(id, Math.min(seenMs, clock.nowMs()) + PATIENCE_MS);
     }
     this.#returnsByMs = new Map(this.#awaitedUntilMs);
+    this.#keepRoomOfEndingTasks();
+  }
+
+  /** From now on, keeps the room of each task that ends while its framework reconnects. */
+  #keepRoomOfEndingTasks(): void {
+    const { world, clock, allocation } = this.#options;
     const keepRoomIfJustEnded = (pod: Pod): void => {
       if (!isOfFramework(pod) || !hasEnded(pod) || !hasReclaim(allocation().roles())) return;
       const task = taskViewOf(pod);
       // A finalizer keeps the Pod (`held`) until the framework has acknowledged its end.
       const isUnacknowledged = task.held && clock.nowMs() - (task.terminalAtMs ?? 0) < PATIENCE_MS;
       if (isUnacknowledged && !isLeaving(task) && task.tier !== 'revocable')
-        this.#demandOf(task.framework)?.keepRoomOf(task);
+        this.#ensureDemand(task.framework)?.keepRoomOf(task);
     };
     for (const pod of world.frameworks.size > 0 ? world.pods.list() : []) keepRoomIfJustEnded(pod);
     world.pods.subscribeToChanges((event) => {
@@ -164,10 +162,10 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
     return watch(frameworks, ({ object }) => (isPreempting(object) ? [frameworkKey(object)] : []));
   }
 
-  /** Brings the waiting tasks of all frameworks up to date. */
   refresh(): void {
     const { world, clock, trigger } = this.#options;
-    for (const [id, object] of byId(world.frameworks.list())) this.#demandOf(id)?.refresh(object);
+    for (const [id, object] of byId(world.frameworks.list()))
+      this.#ensureDemand(id)?.refresh(object);
     const silent = [...this.#demands.values()].filter(({ isSilent }) => isSilent);
     const roles = [...new Set(silent.flatMap((each) => each.rolesWantedSince(clock.nowMs())))];
     if (isSameList(roles, this.silentRoles)) return;
@@ -175,10 +173,7 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
     trigger();
   }
 
-  /**
-   * Stores what a new leader needs, which is the back-offs, the sizes of the last tasks and whether
-   * tasks finish, and the condition that advises `spec.taskSize`.
-   */
+  /** Stores the back-offs and task sizes for a new leader, and the condition that advises `spec.taskSize`. */
   async storeHistories(): Promise<void> {
     const { kube, clock, allocation } = this.#options;
     await tryEach(this.#demands, async ([id, demand]) => {
@@ -218,7 +213,7 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
       .map((task) => readRequested(task, object, member));
     const needs = entries.flatMap((entry) => (entry.ok ? entry.value : []));
     const invalid = entries.find((entry) => !entry.ok);
-    const demand = this.#demandOf(id);
+    const demand = this.#ensureDemand(id);
     const known = new Set(demand?.pending.map(({ task }) => task.instance));
     demand?.request(object, needs);
     for (const { task } of demand?.pending ?? [])
@@ -234,19 +229,19 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
 
   onSubscribe(id: FrameworkId): void {
     this.#demands.get(id)?.noteSubscription();
-    // Its first offers come before the next pass, and are judged by its demand too.
-    this.#demandOf(id);
+    // The first offers come before the next pass, which would otherwise create the demand.
+    this.#ensureDemand(id);
     const untilMs = this.#awaitedUntilMs.get(id);
     if (untilMs !== undefined)
       this.#awaitedUntilMs.set(id, Math.min(untilMs, this.#options.clock.nowMs() + SUPPRESS_MS));
   }
 
   onRevive(id: FrameworkId, roles: Iterable<RolePath>): void {
-    for (const role of roles) this.#demandOf(id)?.noteRevive(role);
+    for (const role of roles) this.#ensureDemand(id)?.noteRevive(role);
   }
 
   onAnswer(answer: OfferAnswer): void {
-    this.#demandOf(answer.offers[0].framework)?.noteAnswer(answer);
+    this.#ensureDemand(answer.offers[0].framework)?.noteAnswer(answer);
   }
 
   /** Returns the roles in which a budget could keep the framework's tasks from being reclaimed. */
@@ -260,13 +255,9 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
     return byId(this.#options.world.frameworks.list()).get(id);
   }
 
-  /**
-   * Returns the framework's demand, and creates it if necessary. The id is empty until a framework
-   * has subscribed.
-   */
-  #demandOf(id: FrameworkId): FrameworkDemand | undefined {
+  #ensureDemand(id: FrameworkId): FrameworkDemand | undefined {
     const object = this.#demands.has(id) ? undefined : this.#objectOf(id);
-    if (object !== undefined && id !== '')
+    if (object !== undefined && id !== NO_ID)
       this.#demands.set(id, new FrameworkDemand(this.#options, object));
     return this.#demands.get(id);
   }
@@ -275,10 +266,9 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
     const known = this.#workloadByObject.get(object);
     const id = subscriberId(object);
     const demand = this.#demands.get(id);
-    const isCurrent =
-      known?.pending === (demand?.pending ?? NOT_KNOWN) &&
-      (known.deadlineMs !== undefined) === this.#finishesTasks.has(id);
-    if (isCurrent) return known;
+    const hasSameTasks = known?.pending === (demand?.pending ?? NOT_KNOWN);
+    const finishedTasksBefore = known?.deadlineMs !== undefined;
+    if (hasSameTasks && finishedTasksBefore === this.#finishesTasks.has(id)) return known;
     const workload = this.#describe(object, demand);
     this.#workloadByObject.set(object, workload);
     return workload;
@@ -312,12 +302,13 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
       // The tasks end by themselves, but at no known time.
       deadlineMs: this.#finishesTasks.has(id) ? () => Number.POSITIVE_INFINITY : undefined,
       pending,
-      isPendingKnown: demand !== undefined || id === '',
+      isPendingKnown: demand !== undefined || id === NO_ID,
       buildPod() {
         throw new Error(`${key} launches its own tasks`);
       },
       requestReport: () => undefined,
-      needs: (instance) => (demand === undefined ? id !== '' : roles().has(instance)),
+      // While its tasks are unknown, a framework that has subscribed may need any instance.
+      needs: (instance) => (demand === undefined ? id !== NO_ID : roles().has(instance)),
       records: {
         preemptions: storedPreemptions(object),
         preempted: this.#preempted.get(id) ?? [],

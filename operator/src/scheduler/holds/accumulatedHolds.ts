@@ -34,10 +34,9 @@ export interface Accumulation {
 }
 
 /**
- * Holds the room that is being accumulated for large tasks and gangs. The agents are stored in the
- * workload's `status.gathering`, so a new leader restores these holds before it makes any offer.
- * Each hold takes whatever room on its agent is not used by tasks or other holds, up to the size of
- * one instance.
+ * Provides the holds of accumulations. Their agents are stored in the workload's `status.gathering`,
+ * so a new leader restores them before it makes any offer. Each hold takes whatever room on its
+ * agent is not used by tasks or other holds, up to the size of one instance.
  */
 export class AccumulatedHolds implements HoldSource {
   readonly #options: Options;
@@ -45,49 +44,47 @@ export class AccumulatedHolds implements HoldSource {
    * The `status.gathering` values that are still being written, by workload key. The room that they
    * describe is already held, because other work could otherwise take it during the write.
    */
-  readonly #assumed = new Map<string, StoredAccumulation>();
+  readonly #beingSaved = new Map<string, StoredAccumulation>();
 
   constructor(options: Options) {
     this.#options = options;
   }
 
   get isEmpty(): boolean {
-    return this.#assumed.size === 0 && this.#options.workloads.accumulating().length === 0;
+    return this.#beingSaved.size === 0 && this.#options.workloads.accumulating().length === 0;
   }
 
   /** Stores a workload's records. The room in `records.gathering` is held before the write ends. */
   async save(workload: Workload, records: Partial<PreemptionRecords>): Promise<void> {
-    if (records.gathering !== undefined) this.#assumed.set(workload.key, records.gathering);
+    if (records.gathering !== undefined) this.#beingSaved.set(workload.key, records.gathering);
     try {
       await workload.saveRecords(records);
     } finally {
-      this.#assumed.delete(workload.key);
+      this.#beingSaved.delete(workload.key);
     }
   }
 
-  /**
-   * Returns the workloads that accumulate room, in the order in which they get it. Gangs in the
-   * phase `Starting` come first. Otherwise, the workload that began to accumulate earlier comes
-   * first.
-   */
+  /** Returns the accumulations in the order in which they get room: starting gangs, then the oldest. */
   accumulations(hasOtherHold: (request: HoldRequest) => boolean): readonly Accumulation[] {
     if (this.isEmpty) return [];
     const { workloads, allocation } = this.#options;
     const keys = new Set([
       ...workloads.accumulating().map(({ key }) => key),
-      ...this.#assumed.keys(),
+      ...this.#beingSaved.keys(),
     ]);
     const accumulations = [...keys].flatMap((jobKey) => {
       const workload = workloads.get(jobKey);
-      const record = this.#assumed.get(jobKey) ?? workload?.records.gathering;
+      const record = this.#beingSaved.get(jobKey) ?? workload?.records.gathering;
       if (workload === undefined || record === undefined) return [];
       return { workload, record, places: cachedRequestsOf(workload, record) };
     });
-    const unspent = new Set(allocation().unspent(accumulations.flatMap(({ places }) => places)));
+    const withoutTask = new Set(
+      allocation().unspent(accumulations.flatMap(({ places }) => places)),
+    );
     return accumulations
       .map((accumulation) => {
         const { places = [], superseded = [] } = Object.groupBy(
-          accumulation.places.filter((request) => unspent.has(request)),
+          accumulation.places.filter((request) => withoutTask.has(request)),
           (request) => (hasOtherHold(request) ? 'superseded' : 'places'),
         );
         return { ...accumulation, places, superseded };
@@ -108,37 +105,40 @@ export class AccumulatedHolds implements HoldSource {
 
   /**
    * Requests, for each place, the room that the agent's tasks and all earlier holds leave.
-   * `book.table` caches each request until its inputs or its `topics` change, and `poll` adds a
-   * value to watch.
+   *
+   * `table` caches the result, and must learn what it depends on. `poll` reads a list and watches it.
+   * `row` computes a value again only if its inputs change, or a workload or agent in its `topics`.
    */
   addTo(book: HoldBook): void {
     const { world, workloads, allocation } = this.#options;
-    const assumed = () =>
-      [...this.#assumed].flatMap(([key, record]) => [workloads.get(key), record]);
-    if (book.table.poll(() => [...workloads.accumulating(), ...assumed()]).length === 0) return;
-    book.table.poll(() => allocation().launches());
+    const { table } = book;
+    const beingSaved = () =>
+      [...this.#beingSaved].flatMap(([key, record]) => [workloads.get(key), record]);
+    const sources = table.poll(() => [...workloads.accumulating(), ...beingSaved()]);
+    if (sources.length === 0) return;
+    table.poll(() => allocation().launches());
     const accumulations = this.accumulations((request) => book.has(request));
-    // A place is left out while its instance has a task, so any Pod of the workload may change it.
+    // A place is left out while its instance has a task, so depend on all Pods of the workload.
     for (const { workload } of accumulations)
-      book.table.row(workload.key, [], (on) => on.topics.push(workload.key));
+      table.row(workload.key, [], (on) => on.topics.push(workload.key));
     const holdsOn = Map.groupBy(allocation().unspent(book.holds), ({ agent }) => agent);
-    const places = Map.groupBy(
+    const placesByAgent = Map.groupBy(
       accumulations.flatMap((each) => each.places),
       ({ agent }) => agent,
     );
-    for (const place of [...places.values()].flat()) {
-      const others = entryOf(holdsOn, place.agent, () => []);
-      const request = book.table.row(holdKey(place), [place, ...others], ({ topics }) => {
+    for (const place of [...placesByAgent.values()].flat()) {
+      const earlier = entryOf(holdsOn, place.agent, () => []);
+      const request = table.row(holdKey(place), [place, ...earlier], ({ topics }) => {
         topics.push(place.agent);
         const node = world.nodes.get({ name: place.agent });
         if (node === undefined) return undefined;
         const { agent, ledger } = allocation().agent(node);
-        const taken = [...ledger.tasks.map(taskAllocation), ...others.map(holdAllocation)];
+        const taken = [...ledger.tasks.map(taskAllocation), ...earlier.map(holdAllocation)];
         const resources = min(place.resources, roomFor(agent, place.role, taken).resources);
         return { ...place, resources, needs: place.resources };
       });
       const hold = book.add(request);
-      if (hold !== undefined) others.push(hold);
+      if (hold !== undefined) earlier.push(hold);
     }
   }
 }

@@ -1,7 +1,6 @@
 /**
- * When a task of a service stops, Mezzo keeps its room and quota for its successor, and records
- * that as a `Replacement`. This file reads the facts from which `decideReplacement` and
- * `decideSuccessorHold` decide whether that goes on, and how much is held.
+ * Reads the facts from which `decideReplacement` and `decideSuccessorHold` decide whether room stays
+ * held for a successor, and how much. A `Replacement` is the record of the task that has stopped.
  */
 
 import { isPausedFor } from '../../../../common/model/devicePause.ts';
@@ -34,6 +33,8 @@ export interface FactSources extends ReplacementSources {
   readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent' | 'limits'>;
   readonly all: ReplacementTable;
 }
+
+const FAILURES_TO_LEAVE_DOMAIN = 2;
 
 const demandsByInstance = memoize(
   (pending: readonly Demand[]) => new Map(pending.map((demand) => [demand.task.instance, demand])),
@@ -70,14 +71,15 @@ export function gatherSuccessorFacts(
     hasOtherRevision:
       successorPod !== undefined && revisionOf(successorPod) !== revisionOf(old.pod),
     roomFor: (request) => roomOnAgent(sources, replacement, request),
-    // `former` asks about a Pod like the old one, which a rollback would bring back.
+    // True if a Pod's rules exclude the old agent. `former` is a Pod that a rollback would bring back.
     isClosedTo: (pod) => {
       const node = world.nodes.get({ name: old.agent });
-      // A stored record lacks the rules of the old Pod.
-      if (!node || !pending || (pod === 'former' && !('spec' in old.pod))) return false;
-      const rules = pod === 'former' && guestRulesOf(old.pod as Pod);
+      if (!node || !pending) return false;
       const { group } = pending.task;
-      return !allowsNode(world, rules ? { ...group, ...rules } : group, node);
+      if (pod !== 'former') return !allowsNode(world, group, node);
+      // A record that was restored from a status lacks the old Pod's rules.
+      if (!('spec' in old.pod)) return false;
+      return !allowsNode(world, { ...group, ...guestRulesOf(old.pod as Pod) }, node);
     },
   };
 }
@@ -99,10 +101,12 @@ function liveOldTask({ pods }: World, { old, cause }: Replacement): TaskView | u
  * agents, because its topology domain may have no other room.
  */
 function isGangIdle(world: World, { jobKey, old, cause }: Replacement, workload?: Workload) {
-  const hasCause = old.pod.guest
-    ? workload?.gang?.topologyKey && (world.failuresOf?.(jobKey).get(old.agent) ?? 0) >= 2
-    : workload?.gang && CAUSES[cause].isEvicted;
-  if (!hasCause) return false;
+  if (!workload?.gang) return false;
+  if (old.pod.guest) {
+    if (!workload.gang.topologyKey) return false;
+    const failures = world.failuresOf?.(jobKey).get(old.agent) ?? 0;
+    if (failures < FAILURES_TO_LEAVE_DOMAIN) return false;
+  } else if (!CAUSES[cause].isEvicted) return false;
   const tasks = world.pods.byIndex('job', jobKey).map(taskViewOf);
   return tasks.every((task) => task.terminal || isLeaving(task));
 }
@@ -120,7 +124,7 @@ function roomOnAgent(
   const figures = agentTakingSuccessors(world, allocation(), agent);
   if (!figures || isPausedFor(figures.agent.deviceFaults, resources)) return undefined;
   const oldKey = cacheKey(old.pod.metadata);
-  const tasks = figures.ledger.tasks.filter(
+  const ofOtherInstances = figures.ledger.tasks.filter(
     (task) => task.key !== oldKey && (task.jobKey !== jobKey || task.instance !== instance),
   );
   const fitsBeside = (some: readonly TaskView[]): boolean => {
@@ -128,12 +132,13 @@ function roomOnAgent(
     return fits(resources, roomFor(figures.agent, role, others).resources);
   };
   // A guest that is not bound yet yields to a successor (`takesKeptRoom`), unless it is one itself.
-  const isFirm = (task: TaskView): boolean =>
+  const keepsItsRoom = (task: TaskView): boolean =>
     task.pod.guest === undefined ||
     hasNode(task.pod) ||
     all.get({ ...task, jobKey: task.jobKey ?? '' }) !== undefined;
-  const ownSlots = figures.ledger.tasks.length - tasks.length;
-  const slots = slotsLeft(world, agent, figures.ledger) + ownSlots;
-  const isCrowded = !fitsBeside(tasks);
-  return { isCrowded, fits: slots > 0 && (!isCrowded || fitsBeside(tasks.filter(isFirm))) };
+  const ownSlots = figures.ledger.tasks.length - ofOtherInstances.length;
+  const hasPodSlot = slotsLeft(world, agent, figures.ledger) + ownSlots > 0;
+  const isCrowded = !fitsBeside(ofOtherInstances);
+  const hasRoom = hasPodSlot && (!isCrowded || fitsBeside(ofOtherInstances.filter(keepsItsRoom)));
+  return { isCrowded, fits: hasRoom };
 }

@@ -1,5 +1,5 @@
-// Answers questions about room with the search of a preemption pass, on a state of their own. They
-// store no plan, and hold no room.
+// Answers "would there be room?" with the search of a pass. Each question gets a forecast of its own,
+// so no plan is stored and no room is held.
 
 import { batchesOf } from '../../../../common/model/gang.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
@@ -58,10 +58,7 @@ function expectEnds(state: GatheredState, stopped: readonly TaskView[]): void {
   }
 }
 
-/**
- * Removes the workload's partial holds from the forecast, so that its new tasks can use that room.
- * The parameter `tasks` limits how many holds are removed.
- */
+/** Removes up to `tasks` of the workload's partial holds from the forecast, so that it can use their room. */
 function releaseOwnPartialHolds(
   { forecast, partial }: GatheredState,
   { jobKey }: TaskGroup,

@@ -14,10 +14,11 @@ import type { NodeDemand } from './decideNodeDemand.ts';
 const MAX_SIMULATIONS = 32;
 /** The reasons for which Mezzo places no tasks on a node that Kubernetes considers schedulable. */
 const CLOSED_BY_MEZZO: ReadonlySet<string | undefined> = new Set(['AgentFrozen', 'InMaintenance']);
-const OPEN_CHECKS = checksReading('agent', 'podCount', 'otherPods').filter(
+/** The checks that an autoscaler makes too. On a node that Mezzo has closed, it sees no obstacle. */
+const AUTOSCALER_CHECKS = checksReading('agent', 'podCount', 'otherPods').filter(
   ({ name }) => name !== 'DevicesPaused',
 );
-const CLOSED_CHECKS = OPEN_CHECKS.filter(({ name }) => name !== 'AgentSchedulable');
+const CHECKS_ON_CLOSED_NODE = AUTOSCALER_CHECKS.filter(({ name }) => name !== 'AgentSchedulable');
 
 export interface HeldRoomInput {
   /** The free resources of each agent as an autoscaler sees them: held room counts as free. */
@@ -30,10 +31,9 @@ export interface HeldRoomInput {
 }
 
 /**
- * Raises the number of placeholders, the Pods that ask a node autoscaler for room. Some room looks
- * free to an autoscaler although Mezzo keeps it for a guarantee, a reservation, maintenance or
- * a pause of devices. The autoscaler would expect the waiting tasks to fit there, and would add no
- * node. The extra placeholders fill that room.
+ * Adds placeholders that fill the room which only looks free to an autoscaler. Mezzo may keep room
+ * for a guarantee, a reservation, maintenance or a pause of devices. The autoscaler would expect the
+ * waiting tasks to fit there, and would add no node.
  *
  * Example: one task of 1 CPU waits, and the only 3 free CPUs are reserved for another role. The
  * demand grows to 4 placeholders, so that one of them needs a new node.
@@ -46,10 +46,9 @@ export function decideHeldRoom(
   // An autoscaler also sees paused devices as free.
   for (const { id, paused } of input.agents)
     if (paused) free.set(id, add(free.get(id) ?? {}, paused));
-  // The number of further placeholders that `maxPods` allows.
-  let spare = demands.reduce((left, { count }) => left - count, input.maxPods);
+  let podsLeft = demands.reduce((left, { count }) => left - count, input.maxPods);
   let simulations = 0;
-  const largest = [...free.values()].reduce(
+  const mostFreeOnAnyAgent = [...free.values()].reduce(
     (most, room) => (fits(room, most) ? most : max(most, room)),
     {},
   );
@@ -61,13 +60,13 @@ export function decideHeldRoom(
     !hasClosed && spreadRulesOf(group).length === 0 && input.hasNoAgent(group);
   return demands.map((demand) => {
     const hasRoom = (room: Resources) => fits(demand.group.resources, room);
-    if (simulations >= MAX_SIMULATIONS || !hasRoom(largest)) return demand;
+    if (simulations >= MAX_SIMULATIONS || !hasRoom(mostFreeOnAnyAgent)) return demand;
     if (needsNoSimulation(demand.group) || ![...free.values()].some(hasRoom)) return demand;
     simulations += 1;
     const simulation = input.simulate(demand.group);
-    const extra = fillFreeRoom(simulation, demand, { free, spare });
+    const extra = fillFreeRoom(simulation, demand, { free, podsLeft });
     if (extra === undefined) return demand;
-    spare -= extra;
+    podsLeft -= extra;
     return {
       ...demand,
       count: demand.count + extra,
@@ -80,13 +79,12 @@ export function decideHeldRoom(
  * Counts the extra placeholders that a demand needs. Simulates two steps, and subtracts each placed
  * task from the map `free`:
  * 1. Place the demand's tasks in the room that they may use. If all fit, return undefined.
- * 2. Place extra tasks in the room that only looks free. `spare` limits their number.
- * Returns the number of extra tasks.
+ * 2. Place extra tasks in the room that only looks free. `podsLeft` limits their number.
  */
 function fillFreeRoom(
   simulation: Simulation,
   { group, count }: NodeDemand,
-  { free, spare }: { readonly free: Map<AgentId, Resources>; readonly spare: number },
+  { free, podsLeft }: { readonly free: Map<AgentId, Resources>; readonly podsLeft: number },
 ): number | undefined {
   const context = simulation.contextOf(group);
   const fill = (limit: number, accepts: (host: AgentHost) => boolean): number => {
@@ -103,16 +101,14 @@ function fillFreeRoom(
   const isUsable = (host: AgentHost): boolean =>
     !failedCheck(host, context) &&
     !quotaVeto(simulation.quota, requestOn(host, group), GUARANTEE_CHECKS);
-  const onlyLooksFree = (host: AgentHost): boolean =>
-    !isUsable(host) &&
-    !failedCheck(
-      host,
-      context,
-      CLOSED_BY_MEZZO.has(host.agent.unschedulableReason) ? CLOSED_CHECKS : OPEN_CHECKS,
-    );
+  const onlyLooksFree = (host: AgentHost): boolean => {
+    const isClosed = CLOSED_BY_MEZZO.has(host.agent.unschedulableReason);
+    const checks = isClosed ? CHECKS_ON_CLOSED_NODE : AUTOSCALER_CHECKS;
+    return !isUsable(host) && !failedCheck(host, context, checks);
+  };
   const usable = fill(count, isUsable);
   if (usable === count) return undefined;
-  const extra = fill(spare, onlyLooksFree);
+  const extra = fill(podsLeft, onlyLooksFree);
   for (let step = 0; step < usable + extra; step += 1) simulation.undo();
   return extra;
 }

@@ -15,10 +15,7 @@ interface Options extends Pick<SchedulerTools, 'world' | 'kube' | 'clock'> {
   readonly settings: PlaceholderSettings;
 }
 
-/**
- * How long the placeholders' PriorityClass is cached. Each placeholder has an owner reference to
- * the PriorityClass's uid, and that uid changes if the PriorityClass is deleted and created again.
- */
+/** The placeholders' PriorityClass is cached only briefly, because its uid changes if it is recreated. */
 const OWNER_TTL_MS = 10_000;
 
 /** Returns the key of the workload or framework that a placeholder belongs to. */
@@ -62,10 +59,7 @@ export class PlaceholderWriter {
     );
   }
 
-  /**
-   * Creates the Pod if it is missing. Then marks the Pod as unschedulable if `isWanted()` still
-   * returns true.
-   */
+  /** Creates the Pod if it is missing, and then marks it as unschedulable if it is still wanted. */
   async publish(pod: Pod, isWanted: () => boolean): Promise<void> {
     const { kube, clock } = this.#options;
     const condition = {

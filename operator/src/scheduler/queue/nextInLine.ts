@@ -1,10 +1,9 @@
 /**
  * Keeps younger jobs from overtaking the large job that is next in line.
  *
- * A large job that small ones overtake *accumulates* room: Mezzo holds room for it as that comes
- * free. The next large job can do so only in a pass after the first one has started, and all free
- * room would be gone by then. So younger jobs wait during the *changeover*: from when the first job
- * has its room until that pass.
+ * While one large job accumulates room, the next can begin only in a pass after the first has
+ * started. Small jobs would have taken all free room by then. So younger jobs wait during the
+ * *changeover*: from when the first job has its room until that pass.
  *
  * Example: gangs A and B wait, in this order. A running gang ends, and frees enough for A and half of
  * B. A starts, and small jobs wait until a pass has held the rest for B.
@@ -40,8 +39,8 @@ export interface Lineup {
 
 interface Entry extends Lineup {
   waiting: readonly PendingTask[];
-  /** The end of the changeover. It is set once the accumulating workload has its room. */
-  untilMs?: number;
+  /** Set once the accumulating workload has its room. */
+  changeoverEndsMs?: number;
   hasStarted?: boolean;
   /** For each of `gangs` that has begun to end, when the rest of it should have ended. */
   readonly gangEndsMs: Map<string | undefined, number>;
@@ -54,10 +53,13 @@ interface Options extends Pick<SchedulerTools, 'world' | 'clock' | 'workloads'> 
   readonly onChangeoverEnd: () => void;
 }
 
+/** A growing hold takes its Pod slot only once it covers the whole instance. */
+const isComplete = ({ podSlots }: Hold): boolean => podSlots > 0;
+
 export class NextInLine {
   readonly #options: Options;
   readonly #entries = new Map<string, Entry>();
-  #holds: ReadonlyMap<string, readonly Hold[]> = new Map();
+  #holdsByJob: ReadonlyMap<string, readonly Hold[]> = new Map();
 
   constructor(options: Options) {
     this.#options = options;
@@ -84,10 +86,9 @@ export class NextInLine {
   /** Begins the changeover of each accumulating workload whose holds are complete. */
   noteHolds(read: () => readonly Hold[]): void {
     if (this.#entries.size === 0) return;
-    this.#holds = Map.groupBy(read(), ({ jobKey }) => jobKey);
-    // A growing hold takes its Pod slot once it covers the whole instance.
+    this.#holdsByJob = Map.groupBy(read(), ({ jobKey }) => jobKey);
     for (const [key, entry] of this.#entries)
-      if (this.#holds.get(key)?.every(({ podSlots }) => podSlots > 0)) this.#beginChangeover(entry);
+      if (this.#holdsByJob.get(key)?.every(isComplete)) this.#beginChangeover(entry);
   }
 
   notePlaced({ jobKey }: TaskGroup): void {
@@ -105,7 +106,10 @@ export class NextInLine {
     return changing.some((entry) => this.#isBehindNext(group, entry));
   }
 
-  /** Returns the lineups whose next workload can search now. Call `end` after its search. */
+  /**
+   * Returns the lineups whose accumulating workload has started, once neither it nor the next one is
+   * a gang in the middle of its start. Call `end` after the next workload has searched.
+   */
   due(): readonly Lineup[] {
     return [...this.#entries.values()].filter(
       ({ hasStarted, accumulating, waiting: [next] }) =>
@@ -115,7 +119,8 @@ export class NextInLine {
   }
 
   end(accumulating: string): void {
-    if (this.#entries.get(accumulating)?.untilMs !== undefined) this.#options.onChangeoverEnd();
+    if (this.#entries.get(accumulating)?.changeoverEndsMs !== undefined)
+      this.#options.onChangeoverEnd();
     this.#entries.delete(accumulating);
   }
 
@@ -130,36 +135,38 @@ export class NextInLine {
   }
 
   #beginChangeover(entry: Entry): void {
-    entry.untilMs ??= this.#options.clock.monotonicMs() + MAX_CHANGEOVER_MS;
+    entry.changeoverEndsMs ??= this.#options.clock.monotonicMs() + MAX_CHANGEOVER_MS;
   }
 
-  #isInChangeover({ untilMs = 0, gangEndsMs }: Entry): boolean {
-    return this.#options.clock.monotonicMs() < Math.max(untilMs, ...gangEndsMs.values());
+  #isInChangeover({ changeoverEndsMs = 0, gangEndsMs }: Entry): boolean {
+    return this.#options.clock.monotonicMs() < Math.max(changeoverEndsMs, ...gangEndsMs.values());
   }
 
   #phaseOf(key: string | undefined) {
     return key && this.#options.workloads.get(key)?.records.gathering?.phase;
   }
 
-  #isBehindNext(
-    group: TaskGroup,
-    { accumulating, waiting: [next], mayUsePool, byUser }: Entry,
-  ): boolean {
+  /** True if the group would take room that the next large workload of the lineup should get. */
+  #isBehindNext(group: TaskGroup, { accumulating, waiting, mayUsePool, byUser }: Entry): boolean {
     const { clock, workloads, isRunning, lackedBy } = this.#options;
+    const [next] = waiting;
     const own = workloads.get(group.jobKey);
     if (next === undefined || own === undefined || group.tier === 'revocable') return false;
     const nextKey = next.group.jobKey;
-    if ([accumulating, nextKey].includes(own.key) || this.#holds.has(own.key)) return false;
-    const youngerByMs =
-      (own.createdAtMs ?? 0) - (workloads.get(nextKey)?.createdAtMs ?? next.sinceMs);
-    // A running service or gang must be able to replace its tasks.
-    const mustStayUp = own.deadlineMs === undefined || own.gang !== undefined;
-    const rankOf = (each: TaskGroup) => rankOfWaiting(each, lackedBy(each));
+    if ([accumulating, nextKey].includes(own.key) || this.#holdsByJob.has(own.key)) return false;
+
     const isNextOverdue = clock.nowMs() - next.sinceMs >= ACCUMULATE_AFTER_MS;
-    // In the phase `Gathering`, holds already protect the room of the next workload.
-    if (!isNextOverdue || this.#phaseOf(nextKey) === 'Gathering') return false;
-    const comesLater = (byUser(group, next.group) || youngerByMs) >= 0;
-    if (!comesLater || (mustStayUp && isRunning(own.uid))) return false;
-    return compareRanks(rankOf(group), rankOf(next.group)) <= 0 && mayUsePool(group);
+    const isNextAccumulating = this.#phaseOf(nextKey) === 'Gathering';
+    if (!isNextOverdue || isNextAccumulating) return false;
+
+    const byAge = (own.createdAtMs ?? 0) - (workloads.get(nextKey)?.createdAtMs ?? next.sinceMs);
+    const comesFirst = (byUser(group, next.group) || byAge) < 0;
+    // A running service or gang must be able to replace its tasks.
+    const isServiceOrGang = own.deadlineMs === undefined || own.gang !== undefined;
+    if (comesFirst || (isServiceOrGang && isRunning(own.uid))) return false;
+
+    const rankOf = (each: TaskGroup) => rankOfWaiting(each, lackedBy(each));
+    const outranksNext = compareRanks(rankOf(group), rankOf(next.group)) > 0;
+    return !outranksNext && mayUsePool(group);
   }
 }

@@ -2,9 +2,8 @@
  * Computes the position of each waiting workload in its role's queue, for its status. The positions
  * follow the order in which the scheduler tries to place tasks.
  *
- * A *backlog* is a sorted list of equal workloads, its *members*. Only the first `FRONT` members, its
- * *front*, are sorted into the role's queue. The members behind the front are counted by binary
- * search, and their positions are rounded up to a power of ten, so that their statuses seldom change.
+ * Only the front of a backlog is sorted into the role's queue. The workloads behind it are counted by
+ * binary search, and their positions are rounded up to a power of ten, so that statuses seldom change.
  */
 
 import { countWhile } from '../../../../common/model/countWhile.ts';
@@ -47,10 +46,7 @@ export class QueuePositions {
   readonly #sources: QueueSources;
   #queues: ReadonlyMap<RolePath, readonly Turn[]> = new Map();
   #turns = new Map<string, Turn>();
-  /**
-   * The users' shares by which the queues were sorted. A task with newer shares would not tie with
-   * its equals.
-   */
+  /** The users' shares by which the queues were sorted. With newer ones, equal tasks would not tie. */
   #users: JobShares['users'];
   #sorted = { atMs: 0, size: 0 };
 
@@ -74,7 +70,7 @@ export class QueuePositions {
     );
     const member = backlogs.behind(key);
     if (member === undefined) return position;
-    // The sorted queues may be older than the front.
+    // Remember the answer for `outdated`. The sorted queues may be older than the front.
     member.position = roundedPosition(Math.max(position, FRONT + 1));
     return member.position;
   }
@@ -109,11 +105,10 @@ export class QueuePositions {
   #positionOf(turn: Turn, backlogs: readonly Backlog[]): number {
     const isAhead = (other: Turn): boolean => byTurn(other, turn) < 0;
     let ahead = countWhile(this.#queues.get(turn.task.group.role) ?? [], isAhead);
-    for (const { members } of backlogs)
-      ahead += Math.max(
-        0,
-        countWhile(members, (member) => isAhead(turnOf(member, this.#users))) - FRONT,
-      );
+    for (const { members } of backlogs) {
+      const inBacklog = countWhile(members, (member) => isAhead(turnOf(member, this.#users)));
+      ahead += Math.max(0, inBacklog - FRONT); // The queue has counted the front.
+    }
     return ahead + 1;
   }
 

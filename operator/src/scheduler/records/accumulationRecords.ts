@@ -1,5 +1,4 @@
-// A large task or a gang *accumulates* room: Mezzo keeps what other tasks free on some agents until it
-// is enough. This file reads and writes the record of that, the workload's `status.gathering`.
+// Reads and writes the record of an accumulation, the workload's `status.gathering`.
 
 import type { WaitCause } from '../../../../common/model/causes/waitCause.ts';
 import { stableJson } from '../../../../common/model/hash.ts';

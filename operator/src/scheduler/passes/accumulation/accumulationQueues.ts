@@ -17,11 +17,7 @@ export type Scope = string | undefined;
 /** Maximum number of workloads in a `Lineup`. */
 const MAX_LINEUP = 64;
 
-/**
- * Mezzo holds room for a large task as other tasks end, but only for a few workloads at a time.
- * This class gives the order in which the waiting groups of one pass may *accumulate* room in that
- * way. Each pool has its own queue.
- */
+/** Gives the order in which the waiting groups of one pass may accumulate room. Each pool has its own queue. */
 export class AccumulationQueues {
   /** The first task of each waiting group. */
   readonly heads: readonly PendingTask[];
@@ -43,8 +39,9 @@ export class AccumulationQueues {
   readonly scopesOf = memoize((group: TaskGroup): readonly Scope[] => {
     const state = this.#pass.state();
     const { pools } = state.forecast;
-    if (pools.length < 2 || (isForming(state, group) && !group.gang?.choosesPool))
-      return [undefined];
+    if (pools.length < 2) return [undefined];
+    const isGangAcrossPools = isForming(state, group) && !group.gang?.choosesPool;
+    if (isGangAcrossPools) return [undefined];
     const possible = this.#shares.now().poolsOf(group);
     return poolSteps(pools, group)
       .flat()
@@ -62,9 +59,9 @@ export class AccumulationQueues {
     );
   }
 
-  /** True if the group is first in line for the pool, and its workload runs no tasks. */
+  /** True if the group is first in the pool's queue, and its workload runs no tasks. */
   isFirst(group: TaskGroup, pool: Scope): boolean {
-    if (!this.#firsts.has(pool)) this.#firsts.set(pool, this.#lineIn(pool).next().value?.group);
+    if (!this.#firsts.has(pool)) this.#firsts.set(pool, this.#queueIn(pool).next().value?.group);
     return this.#firsts.get(pool) === group;
   }
 
@@ -77,14 +74,13 @@ export class AccumulationQueues {
     const { accumulated, forecast, order } = this.#pass.state();
     const shares = this.#shares;
     const users = this.#users;
-    const timed = accumulated.accumulations.filter(
+    const candidates = accumulated.accumulations.filter(
       ({ record, workload }) =>
         record.startsBy && !workload.framework && forecast.stayingOf(workload.uid).length === 0,
     );
-    const oldest = new Map(
-      timed.toReversed().map((accumulation) => [accumulation.pool, accumulation]),
-    );
-    return Array.from(oldest, ([pool, { workload, places }]) => {
+    // The accumulations are sorted oldest first, and in a Map the last entry of a key wins.
+    const oldestByPool = new Map(candidates.toReversed().map((each) => [each.pool, each]));
+    return Array.from(oldestByPool, ([pool, { workload, places }]) => {
       const members = places
         .flatMap(({ hold }) => forecast.tasksOn(hold.agent))
         .filter((task) => order.standingOf(task).gang);
@@ -92,7 +88,7 @@ export class AccumulationQueues {
       return {
         accumulating: workload.key,
         gangs: new Set(members.map(({ jobUid }) => jobUid)),
-        waiting: [...this.#lineIn(scope)].filter(({ group }) => group.jobKey !== workload.key),
+        waiting: [...this.#queueIn(scope)].filter(({ group }) => group.jobKey !== workload.key),
         byUser: (left, right) => users.compare(left, right),
         mayUsePool: (group) => scope === undefined || shares.now().poolsOf(group).includes(scope),
       };
@@ -100,18 +96,19 @@ export class AccumulationQueues {
   }
 
   /** Yields the first task of each group in order, and stops at a workload that runs tasks. */
-  *#lineIn(pool: Scope): Generator<PendingTask, undefined> {
+  *#queueIn(pool: Scope): Generator<PendingTask, undefined> {
     const state = this.#pass.state();
-    const mayUse = ({ tasks: [{ group }], tasks }: Contender): boolean =>
-      (pool === undefined || this.scopesOf(group).some((scope) => (scope ?? pool) === pool)) &&
-      this.#shares.runnable(group, tasks.length) > 0;
+    const includesPool = (scope: Scope): boolean => scope === undefined || scope === pool;
+    const sorted = this.#contenders.toSorted(byAccumulationOrder(state, pool, this.#users));
     let count = 0;
-    for (const contender of this.#contenders.toSorted(
-      byAccumulationOrder(state, pool, this.#users),
-    )) {
-      const [task] = contender.tasks;
-      // A framework's task (`offer`) is not queued. It accumulates only if smaller tasks overtake it.
-      if (task.group.offer || !mayUse(contender)) continue;
+    for (const { tasks } of sorted) {
+      const [task] = tasks;
+      // A framework's task is not queued. It accumulates only if smaller tasks overtake it.
+      const isOfFramework = task.group.offer !== undefined;
+      if (isOfFramework) continue;
+      if (pool !== undefined && !this.scopesOf(task.group).some(includesPool)) continue;
+      const mayRunAny = this.#shares.runnable(task.group, tasks.length) > 0;
+      if (!mayRunAny) continue;
       count += 1;
       if (count > MAX_LINEUP || state.forecast.stayingOf(task.group.jobUid).length > 0) return;
       yield task;

@@ -16,10 +16,9 @@ const Pause = z.object({
 });
 
 /**
- * A role that has had a *burst*, a time in which it may exceed its fair share, must pause before
- * its next one. This class keeps the history from which that pause follows, for each pool and
- * *branch*. A branch is a role with its sub-roles, and `path` names the highest one whose share the
- * burst exceeds. A pause outlasts the workload, so it is saved in a ConfigMap for the next leader.
+ * After a burst, a role must pause before its next one. This class keeps the history from which that
+ * pause follows, for each pool and *branch*: the highest role whose share the burst exceeds (`path`),
+ * with its sub-roles. A pause outlasts the workload, so it is saved in a ConfigMap for the next leader.
  */
 export class BurstHistories {
   readonly #histories = new BoundedMap<string, BurstHistory>(MAX_REMEMBERED);

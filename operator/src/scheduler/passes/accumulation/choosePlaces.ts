@@ -1,8 +1,5 @@
-/**
- * A large task or a gang *accumulates* room: each instance gets a *place*, a hold on one agent that
- * grows as other tasks end there. This file chooses those agents (`choosePlaces`). Accumulated room
- * is idle, so only a few agents may accumulate, each for one workload at a time.
- */
+// Chooses the agents of an accumulation. Each instance gets a *place*: a growing hold on one agent.
+// Accumulated room is idle, so only a few agents may accumulate, each for one workload at a time.
 
 import { batchesOf } from '../../../../../common/model/gang.ts';
 import type { AgentId } from '../../../../../common/model/ids.ts';
@@ -29,10 +26,7 @@ import { type Outlook, placesInput } from './runTimes.ts';
 const MAX_AGENTS = 100;
 
 export interface PlacesRequest extends Outlook {
-  /**
-   * The number of instances to accumulate room for. For a gang that has not started, the gang's
-   * `minCount` is used instead.
-   */
+  /** The number of instances to accumulate room for. An unstarted gang uses its `minCount` instead. */
   readonly tasks: number;
   /** The waiting tasks, in the order of `inPlanOrder`. */
   readonly waiting: readonly PendingTask[];
@@ -46,10 +40,7 @@ export interface PlacesRequest extends Outlook {
   readonly shortlist?: ReadonlySet<AgentId> | undefined;
 }
 
-/**
- * True if the group is an unstarted gang: it has no members other than terminating tasks and
- * victims.
- */
+/** True for an unstarted gang: one that has no members other than terminating tasks and victims. */
 export const isForming = ({ forecast }: GatheredState, { gang, jobUid }: TaskGroup): boolean =>
   gang !== undefined && forecast.stayingOf(jobUid).length === 0;
 
@@ -102,8 +93,8 @@ export function choosePlaces(
       pool === undefined ||
       places.some(({ hold }) => poolOf(state.forecast.agents.get(hold.agent)).name === pool),
   );
-  const beside = placesBeside(state, group, wanted, accumulations);
-  if (beside !== undefined) return { ...beside, displaced: [] };
+  const unclaimed = placesBeside(state, group, wanted, accumulations);
+  if (unclaimed !== undefined) return { ...unclaimed, displaced: [] };
   state.forecast.visits += accumulations.length;
   const lower = accumulations.filter(
     (other) =>
@@ -112,25 +103,35 @@ export function choosePlaces(
       !precedes({ state, group: other.group, accumulating: group, pool: other.pool }),
   );
   if (lower.length === 0) return undefined;
-  const others = accumulations.filter((other) => !lower.includes(other));
-  const places = placesBeside(state, group, { ...wanted, tasks: 1 }, others);
+  const notLower = accumulations.filter((other) => !lower.includes(other));
+  const places = placesBeside(state, group, { ...wanted, tasks: 1 }, notLower);
   if (places === undefined) return undefined;
+  return {
+    ...places,
+    displaced: displacedBy(state, group, places, { accumulations, lower, pool }),
+  };
+}
+
+type Rivals = Record<'accumulations' | 'lower', readonly JudgedAccumulation[]> &
+  Pick<PlacesRequest, 'pool'>;
+
+/** Returns those of the `lower` accumulations that must end if the group takes these places. */
+function displacedBy(state: GatheredState, group: TaskGroup, places: Places, rivals: Rivals) {
+  const { accumulations, lower, pool } = rivals;
   const ids = new Set(places.agents.map(({ id }) => id));
-  const isGang = isForming(state, group);
-  const sameKind = lower.filter((other) => isForming(state, other.group) === isGang);
   const inTheWay = lower.filter((other) => other.places.some(({ hold }) => ids.has(hold.agent)));
   const remaining = accumulations.filter((other) => !inTheWay.includes(other));
-  // Unstarted gangs accumulate one at a time, so a gang displaces all lower ones. Other work
-  // displaces the last lower workload, if the limit of agents would otherwise be passed.
-  const isAtLimit = agentsLeft(state, remaining, pool) <= 0;
-  const overLimit = isAtLimit ? sameKind.slice(-1) : [];
-  const rivals = isGang ? sameKind : overLimit;
+  const displaced = new Set(inTheWay);
+  if (isForming(state, group)) {
+    // Unstarted gangs accumulate one at a time.
+    for (const other of lower) if (isForming(state, other.group)) displaced.add(other);
+  } else if (agentsLeft(state, remaining, pool) <= 0) {
+    const last = lower.findLast((other) => !isForming(state, other.group));
+    if (last !== undefined) displaced.add(last);
+  }
   // A running gang keeps the room for a member whose Pod does not exist yet (`isIdle`), until the
   // group can really start there. `reviewAccumulation` decides that.
-  const displaced = [...inTheWay, ...rivals].filter(
-    ({ lacking }) => !lacking.some(({ isIdle }) => isIdle),
-  );
-  return { ...places, displaced: [...new Set(displaced)] };
+  return [...displaced].filter(({ lacking }) => !lacking.some(({ isIdle }) => isIdle));
 }
 
 /** Returns how many more agents may accumulate room. Unstarted gangs are exempt from this limit. */
@@ -145,18 +146,15 @@ function agentsLeft(
     1,
     Math.floor(Math.min(size / 10, (MAX_AGENTS * size) / (agents.size || 1))),
   );
-  const singles = accumulations.filter(({ group }) => !isForming(state, group));
+  const counted = accumulations.filter(({ group }) => !isForming(state, group));
   return (
-    most - new Set(singles.flatMap(({ lacking }) => lacking.map(({ hold }) => hold.agent))).size
+    most - new Set(counted.flatMap(({ lacking }) => lacking.map(({ hold }) => hold.agent))).size
   );
 }
 
 /**
- * Chooses the agents on which to accumulate room for the group. Skips every agent on which one of
- * `accumulations` holds room, because an agent accumulates for one workload at a time.
- *
- * Unstarted gangs accumulate one after another. Such a gang gets no agents at all if it could use
- * an agent on which another unstarted gang accumulates.
+ * Chooses among the agents on which none of `accumulations` holds room. An unstarted gang gets none
+ * at all if it could use an agent of another one, because such gangs accumulate one at a time.
  */
 function placesBeside(
   state: GatheredState,
@@ -190,8 +188,8 @@ function placesBeside(
   // Only an unstarted gang accumulates for several groups at once.
   const { waiting } = wanted;
   const otherGroupAt = gang ? -1 : waiting.findIndex((task) => task.group !== waiting[0]?.group);
-  const taken = otherGroupAt < 0 ? count : Math.min(count, otherGroupAt);
-  const batches = batchesOf(waiting.slice(0, taken));
+  const eligible = otherGroupAt < 0 ? waiting : waiting.slice(0, otherGroupAt);
+  const batches = batchesOf(eligible.slice(0, count));
   const input = placesInput(state, group, wanted);
   const [best] = domainsOf(forecast, agents, { topologyKey: gang?.topologyKey, members: [] })
     .map((domain) => decidePlaces(input, batches, { agents: domain, isOpen: isUnheld }))

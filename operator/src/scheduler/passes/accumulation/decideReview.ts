@@ -9,7 +9,6 @@ import type { StoredAccumulation } from '../../workload.ts';
  * move if Mezzo knows by when its instances will start.
  */
 export const PROGRESS_MS = 1_800_000;
-/** The stored `startsBy` is replaced by an earlier time only if the difference exceeds this. */
 const MIN_GAIN_MS = 10_000;
 
 export interface ReviewFacts {
@@ -20,10 +19,7 @@ export interface ReviewFacts {
   readonly minPlaces: number;
   /** The resources that have been accumulated so far. */
   readonly held: Resources;
-  /**
-   * The time by which the waiting instances will have started, or infinity if unknown. For example,
-   * the time is unknown if a task without a time limit occupies the room.
-   */
+  /** When the waiting instances will have started. Infinity if a task without a time limit is in the way. */
   readonly startsByMs: number;
   /** True while a starting gang has unfinished preemptions. These have their own deadline. */
   readonly isPreempting?: boolean;
@@ -34,26 +30,31 @@ export type Review =
   | { readonly kind: 'end' | 'move' | 'scattered' };
 
 /**
- * A large task or a gang accumulates room on chosen agents as other tasks end. Decides whether it
- * keeps these agents (`keep`, with an updated record), tries others (`move`), or stops (`end`).
+ * Decides whether an accumulation keeps its agents (`keep`, with an updated record), tries others
+ * (`move`), or stops (`end`). Only the caller returns `scattered`. Progress is checked at the time
+ * `record.until`, by comparing the room with `record.baseline`, the room at the last check.
  */
 export function decideReview(record: StoredAccumulation, facts: ReviewFacts): Review {
   const { nowMs, places, held, startsByMs } = facts;
   if (places.length < Math.max(1, facts.minPlaces)) return { kind: 'end' };
   const { startsBy, ...rest } = record;
   const hasStartTime = Number.isFinite(startsByMs) && record.phase === 'Gathering';
-  const storedMs = startsBy === undefined ? Number.POSITIVE_INFINITY : parseTime(startsBy);
-  const keepsStoredTime = startsByMs <= storedMs && storedMs - startsByMs <= MIN_GAIN_MS;
   const kept = {
     ...rest,
     places: encodePlaces(places),
-    ...(hasStartTime && {
-      startsBy: isoTime(keepsStoredTime ? storedMs : Math.ceil(startsByMs / 1000) * 1000),
-    }),
+    ...(hasStartTime && { startsBy: isoTime(startTimeToStore(startsByMs, startsBy)) }),
   };
   if (facts.isPreempting || nowMs < parseTime(record.until)) return { kind: 'keep', record: kept };
   const hasGrown = !fits(held, parseResources(record.baseline));
-  if (!hasGrown && !(hasStartTime && startsByMs > nowMs)) return { kind: 'move' };
-  const renewed = { baseline: formatResources(held), until: isoTime(nowMs + PROGRESS_MS) };
-  return { kind: 'keep', record: { ...kept, ...renewed } };
+  const willStartLater = hasStartTime && startsByMs > nowMs;
+  if (!hasGrown && !willStartLater) return { kind: 'move' };
+  const nextCheck = { baseline: formatResources(held), until: isoTime(nowMs + PROGRESS_MS) };
+  return { kind: 'keep', record: { ...kept, ...nextCheck } };
+}
+
+/** Rounds up to a second, and keeps a stored time that is only a little later, to save a write. */
+function startTimeToStore(startsByMs: number, stored: string | undefined): number {
+  const storedMs = stored === undefined ? Number.POSITIVE_INFINITY : parseTime(stored);
+  const gainMs = storedMs - startsByMs;
+  return gainMs >= 0 && gainMs <= MIN_GAIN_MS ? storedMs : Math.ceil(startsByMs / 1000) * 1000;
 }

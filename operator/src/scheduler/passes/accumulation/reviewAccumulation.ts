@@ -13,8 +13,7 @@ import { decideReview, type Review } from './decideReview.ts';
 import { type Outlook, placesInput } from './runTimes.ts';
 
 /**
- * A large task or a gang *accumulates* room: each instance has a *place*, a hold on one agent that
- * grows as other tasks end. Each pass calls this function to decide whether the workload goes on.
+ * Decides in each pass whether an accumulation goes on. A *place* is the growing hold of one instance.
  *
  * 1. An instance keeps its place if it still waits, and enough room will still come free there.
  * 2. A gang whose places no longer lie in one topology domain or pool is `scattered`, and stops.
@@ -37,6 +36,7 @@ export function reviewAccumulation(
   const keptHolds = [...viable.map(({ hold }) => hold), ...superseded];
   const keptInstances = new Set(keptHolds.map(({ instance }) => instance));
   const membersWithoutPlace = members.length - superseded.length;
+  const hasEstimate = freeAtMs > 0;
   return decideReview(record, {
     nowMs: outlook.nowMs,
     places: placesOf(record).filter(({ instance }) => keptInstances.has(instance)),
@@ -44,10 +44,7 @@ export function reviewAccumulation(
     // `beside` passes the sum of the room that is accumulated so far to its callback.
     held: accumulated.beside([accumulation], (held) => held),
     isPreempting: record.phase === 'Starting' && workload.records.preemptions.some(isOpen),
-    startsByMs:
-      freeAtMs > 0
-        ? freeAtMs + START_MARGIN_MS
-        : (timeOf(record.startsBy) ?? Number.POSITIVE_INFINITY),
+    startsByMs: hasEstimate ? freeAtMs + START_MARGIN_MS : (timeOf(record.startsBy) ?? Infinity),
   });
 }
 
@@ -60,25 +57,19 @@ function findViablePlaces(
   accumulation: JudgedAccumulation,
   outlook: Outlook,
 ) {
-  const { record, group, pool, lacking } = accumulation;
-  const lost = lacking.some(({ isIdle }) => isIdle) ? lostPlaces(state, accumulation) : [];
+  const { record, lacking } = accumulation;
+  const takenByOthers = lacking.some(({ isIdle }) => isIdle) ? lostPlaces(state, accumulation) : [];
   const isWanted = ({ group: own, hold }: JudgedPlace): boolean =>
-    own !== undefined && fits(own.resources, hold.resources) && !lost.includes(hold);
+    own !== undefined && fits(own.resources, hold.resources) && !takenByOthers.includes(hold);
   const shortOfRoom = new Set(lacking.filter(({ isIdle }) => !isIdle));
   // A gang in the phase Starting may wait only for terminating tasks, so its short places are lost.
   const awaitingEnds = record.phase === 'Starting' ? [] : [...shortOfRoom].filter(isWanted);
-  const toCheck = awaitingEnds.flatMap((place) => {
-    const agent = state.forecast.agents.get(place.hold.agent);
-    return agent ? { agent, group: place.group ?? group } : [];
-  });
-  // Skip the check while another instance is about to start in a hold on one of these agents. The
-  // check needs the end time of that instance's task, which is unknown until the task exists.
-  const hasOtherHold = state.whole.some((hold) =>
-    toCheck.some(({ agent }) => agent.id === hold.agent),
+  const { placed: confirmed, freeAtMs } = checkComingRoom(
+    state,
+    accumulation,
+    awaitingEnds,
+    outlook,
   );
-  const { placed: confirmed, freeAtMs } = hasOtherHold
-    ? { placed: toCheck, freeAtMs: 0 }
-    : checkPlaces(placesInput(state, group, { ...outlook, pool }), toCheck);
   // If an agent has three equal places and room will come for two, the first two stay.
   const keyOf = (agent: string, own: TaskGroup | undefined) => `${agent} ${own?.gang?.part}`;
   const unassigned = Map.groupBy(confirmed, (place) => keyOf(place.agent.id, place.group));
@@ -92,6 +83,26 @@ function findViablePlaces(
     viable.push(place);
   }
   return { viable, freeAtMs };
+}
+
+/** Returns those of the places for which the ends of running tasks will free enough room, and when. */
+function checkComingRoom(
+  state: GatheredState,
+  { group, pool }: JudgedAccumulation,
+  places: readonly JudgedPlace[],
+  outlook: Outlook,
+) {
+  const toCheck = places.flatMap((place) => {
+    const agent = state.forecast.agents.get(place.hold.agent);
+    return agent ? { agent, group: place.group ?? group } : [];
+  });
+  // Trust all places while another instance is about to start in a hold on one of these agents. The
+  // check needs the end time of that instance's task, which is unknown until the task exists.
+  const hasOtherHold = state.whole.some((hold) =>
+    toCheck.some(({ agent }) => agent.id === hold.agent),
+  );
+  if (hasOtherHold) return { placed: toCheck, freeAtMs: 0 };
+  return checkPlaces(placesInput(state, group, { ...outlook, pool }), toCheck);
 }
 
 /**

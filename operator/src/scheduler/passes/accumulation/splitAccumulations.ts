@@ -10,14 +10,12 @@ import { timeOf } from '../../../tasks/podTimes.ts';
 import { goneByMs } from '../../goneByMs.ts';
 import type { Workload } from '../../workload.ts';
 import type { GatheredState, PreemptionSources } from '../gatherPreemption.ts';
-import type { JudgedAccumulation } from './accumulatedPlaces.ts';
+import type { JudgedAccumulation, JudgedPlace } from './accumulatedPlaces.ts';
 
 /**
- * Large tasks and gangs *accumulate* room: Mezzo holds it for them as other tasks end. This
- * function decides whose accumulated room a waiting group may take, by the rules of
- * `mayUseAccumulated`. Each workload that still lacks room goes into one list: `usable` if the
- * group may take its room, and `kept` otherwise. The lists may change at `changesAtMs` without any
- * event.
+ * Divides the accumulations that still lack room into those whose room a waiting group may take
+ * (`usable`), and the others (`kept`). This function gathers the facts, and `mayUseAccumulated` has
+ * the rules. The lists may change at `changesAtMs` without any event.
  */
 export function splitAccumulations(
   { workloads, clock }: Pick<PreemptionSources, 'workloads' | 'clock'>,
@@ -33,8 +31,8 @@ export function splitAccumulations(
   const mustStayUp =
     own !== undefined && !group.offer?.isGuess && (own.deadlineMs === undefined || isRunningGang);
   let rights: Rights | undefined;
-  // Room that is accumulated in a burst (a permitted excess over a fair share) is taken last: only
-  // once the group has waited as long as it would have to for a reclaim from that role.
+  // The room of a burst is taken only after the wait that a reclaim from its role would need.
+  // `rights` notes when the first such wait ends.
   const awaitsOtherRoom = (accumulating: TaskGroup): boolean => {
     if (isRunningGang || !state.forecast.bursts.keepsRoomFor(accumulating)) return false;
     rights ??= new Rights(state, group, terms);
@@ -42,46 +40,40 @@ export function splitAccumulations(
   };
   const isOwnFittingOffer = ({ framework, resources }: RescindableOffer): boolean =>
     framework === group.offer?.framework && fits(group.resources, resources);
-  // An `isIdle` place awaits a late member of a running gang, which would fail without that member.
-  // A framework may not take such room while it has an offer that fits its task.
+  // A framework may not take a late member's room while it has an offer that fits its task.
   const awaitsAnswer = ({ lacking }: JudgedAccumulation): boolean =>
-    lacking.some(({ isIdle }) => isIdle) && state.forecast.offers().some(isOwnFittingOffer);
+    lacking.some(awaitsLateMember) && state.forecast.offers().some(isOwnFittingOffer);
   let goneMs: number | undefined;
-  const mayUse = ({
-    workload,
-    record,
-    pool,
-    lacking,
-    group: accumulating,
-  }: JudgedAccumulation): boolean =>
-    workload.key === group.jobKey ||
-    mayUseAccumulated({
+  const mayUse = (accumulation: JudgedAccumulation): boolean => {
+    const { workload, record, pool, lacking, group: accumulating } = accumulation;
+    if (workload.key === group.jobKey) return true;
+    // Work that ran whole before the accumulation began may take room to replace a lost task.
+    const isEstablished =
+      mustStayUp &&
+      !lacking.some(awaitsLateMember) &&
+      hasRunWholeSince(own, parseTime(record.since));
+    return mayUseAccumulated({
       state,
       group,
       accumulating,
       pool,
-      // Work that ran whole before the accumulation began may take room to replace a lost task,
-      // but not the room of a running gang's late member.
-      isEstablished:
-        mustStayUp &&
-        !lacking.some(({ isIdle }) => isIdle) &&
-        hasRunWholeSince(own, parseTime(record.since)),
+      isEstablished,
       awaitsOtherRoom: awaitsOtherRoom(accumulating),
       startsByMs: timeOf(record.startsBy),
       goneByMs: () => (goneMs ??= goneByMs(own, clock.nowMs())),
     });
+  };
   state.forecast.visits += accumulations.length;
-  const { usable = [], kept = [] } = Object.groupBy(accumulations, (accumulating) =>
-    mayUse(accumulating) && !awaitsAnswer(accumulating) ? 'usable' : 'kept',
+  const { usable = [], kept = [] } = Object.groupBy(accumulations, (each) =>
+    mayUse(each) && !awaitsAnswer(each) ? 'usable' : 'kept',
   );
   return { usable, kept, changesAtMs: rights?.changesAtMs ?? Number.POSITIVE_INFINITY };
 }
 
-/**
- * Estimates whether all tasks of the workload were running at the time `ms`. True if the workload
- * existed at `ms` and began to wait only later. Always false if the workload seems to wait because
- * it was preempted.
- */
+/** True for the place of a running gang's member whose Pod does not exist yet. */
+const awaitsLateMember = ({ isIdle }: JudgedPlace) => isIdle;
+
+/** Estimates whether all its tasks ran at `ms`: it existed, waits only since later, and was not preempted. */
 function hasRunWholeSince({ createdAtMs, pending, records }: Workload, ms: number): boolean {
   const sinceMs = pending[0]?.task.sinceMs ?? 0;
   return (

@@ -6,10 +6,10 @@
  * That delay must not cost the framework its room. So a waiting task takes offered room only where
  * it would have got that room from a job:
  *
- * 1. The framework is unlikely to use the offer (`taskSizeFor`).
- * 2. The task could preempt the tasks that the offer would become.
- * 3. By guarantees and shares, the task's role would have had a turn before the offer was used up,
+ * 1. The framework is unlikely to use the offer.
+ * 2. By guarantees and shares, the task's role would have had a turn before the offer was used up,
  *    and the framework's task could not reclaim the task at once.
+ * 3. The task could preempt the tasks that the offer would become.
  */
 
 import {
@@ -86,24 +86,24 @@ export function gatherAwaitedOffers(
   { forecast }: GatheredState,
   group: TaskGroup,
 ): AwaitedOffers {
-  const kept = forecast.hasOffers ? keptFrom(tools, forecast, group) : [];
-  if (kept.length === 0) return NO_AWAITED_OFFERS;
-  forecast.visits += kept.length;
-  const ids = new Set(kept.map(({ id }) => id));
+  const awaited = forecast.hasOffers ? awaitedBy(tools, forecast, group) : [];
+  if (awaited.length === 0) return NO_AWAITED_OFFERS;
+  forecast.visits += awaited.length;
+  const ids = new Set(awaited.map(({ id }) => id));
   return {
-    changesAtMs: tools.clock.nowMs(),
+    changesAtMs: tools.clock.nowMs(), // Search again in the next pass.
     ids,
     mayRescind: () => forecast.offers().some(({ id }) => !ids.has(id)),
     otherAgents() {
       const agents = new Set(forecast.agents.keys());
-      for (const { agent } of kept) agents.delete(agent);
+      for (const { agent } of awaited) agents.delete(agent);
       return agents;
     },
     beside(plans, isWhole) {
-      const waiting = plans.filter(
+      const blocked = plans.filter(
         ({ victims, rescind }) => victims.length === 0 && rescind.some((id) => ids.has(id)),
       );
-      const agents = new Set(waiting.map(({ agent }) => agent.id));
+      const agents = new Set(blocked.map(({ agent }) => agent.id));
       return isWhole && agents.size > 0 ? [] : plans.filter(({ agent }) => !agents.has(agent.id));
     },
   };
@@ -121,23 +121,26 @@ const offersBy = memoizePair(({ allocation, demands }: PlanTools, forecast: Fore
     ),
     expected: offers.flatMap((offer): ExpectedUse[] => {
       const size = demands.get(offer.framework)?.offers.taskSizeFor(offer);
-      if (size === undefined) return [];
-      // An offer may hold a task only together with another one of its agent.
+      if (size === undefined) return []; // Case 1: no task is expected, so the offer is not awaited.
+      // Count at least one task: it may need this offer together with another one of the agent.
       return [{ offer, size, total: times(size, Math.max(1, copiesIn(offer.resources, size))) }];
     }),
   }));
   return { all, pools };
 });
 
-/** Returns the offers that the group may not take. */
-function keptFrom(tools: PlanTools, forecast: Forecast, group: TaskGroup): readonly Offer[] {
+/**
+ * Returns the offers that the group may not take. It supposes that all offers have become tasks, and
+ * asks for each whether the group could have had the room. `group.offer` is set for a framework's tasks.
+ */
+function awaitedBy(tools: PlanTools, forecast: Forecast, group: TaskGroup): readonly Offer[] {
   const { all, pools } = offersBy(tools, forecast);
   const ownFramework = group.offer?.framework;
   if (ownFramework !== undefined && !tools.demands.get(ownFramework)?.isLikelyToStart(group))
     return all;
   const possibleAgents = lazy(() => new Set(forecast.agentsFor(group).map(({ id }) => id)));
   // A framework must first answer its own offers that fit the task.
-  const kept =
+  const awaited =
     ownFramework === undefined
       ? []
       : all.filter(
@@ -146,29 +149,27 @@ function keptFrom(tools: PlanTools, forecast: Forecast, group: TaskGroup): reado
   const mayBeReclaimed = isExposed(tools.workloads, tools.allocation.roles(), group);
   const shares = mayBeReclaimed ? forecast.shares : undefined;
   for (const { name, offered, expected } of pools.filter((pool) => pool.expected.length > 0)) {
-    // Charge each role for the tasks that its offers would become, instead of the whole offers.
     const tree = tools.allocation.shareTree(name);
-    const order = new RoleOrder(withClients(tools, tree, group), group.resources);
-    for (const [role, resources] of offered) order.credit(role, resources);
+    const order = new RoleOrder(withFrameworks(tools, tree, group), group.resources);
     // Within the group's role, the frameworks are compared instead.
     const holderOf = ({ role, framework }: Offer) =>
-      role === group.role ? clientPath(framework) : role;
-    const waiter = clientPath(ownFramework ?? JOBS_FRAMEWORK);
+      role === group.role ? frameworkPath(framework) : role;
+    const waiter = frameworkPath(ownFramework ?? JOBS_FRAMEWORK);
+    // Charge each holder for the tasks that its offers would become, instead of the whole offers.
+    for (const [role, resources] of offered) order.credit(role, resources);
     for (const { offer, total } of expected) order.charge(holderOf(offer), total);
     for (const { offer, size, total } of expected.toReversed()) {
       const holder = holderOf(offer);
       const tier = tools.demands.get(offer.framework)?.tier ?? 'production';
       const launched = classOf({ ...offer, tier, priority: 0 }, { resources: size, jobUid: '' });
-      const reclaimRule =
+      const wouldBeReclaimed =
         shares && ruleOnceStarted(shares.in(name), launched, shares.classOfWaiting(group));
-      // Case 3: whose turn would it be before the framework starts the tasks that are in the way?
+      // Case 2: whose turn would it be before the framework starts the tasks that are in the way?
       const displaced = displacedBy(tools, group, { offer, size, total });
-      order.credit(holder, displaced);
-      const hasTurn = order.compare(waiter, holder) < 0 && !reclaimRule;
-      order.charge(holder, displaced);
-      // Case 2: `ruleFor` returns the rule by which the group may preempt, if there is one.
+      const hasTurn = goesFirstWithout(displaced, order, waiter, holder) && !wouldBeReclaimed;
+      // Case 3: `ruleFor` returns the rule by which the group may preempt, if there is one.
       const mayTake = hasTurn || ruleFor(group, launched) !== undefined;
-      if (!mayTake || offer.framework === ownFramework) kept.push(offer);
+      if (!mayTake || offer.framework === ownFramework) awaited.push(offer);
       else if (possibleAgents().has(offer.agent)) {
         // Judge the remaining offers as if the group had taken this one.
         order.credit(holder, total);
@@ -176,7 +177,15 @@ function keptFrom(tools: PlanTools, forecast: Forecast, group: TaskGroup): reado
       }
     }
   }
-  return kept;
+  return awaited;
+}
+
+/** True if `waiter` would have the next turn if `holder` had `part` less. Leaves `order` as it was. */
+function goesFirstWithout(part: Resources, order: RoleOrder, waiter: RolePath, holder: RolePath) {
+  order.credit(holder, part);
+  const goesFirst = order.compare(waiter, holder) < 0;
+  order.charge(holder, part);
+  return goesFirst;
 }
 
 /** Returns the resources of the offer's tasks that would not fit beside one task of the group. */
@@ -189,18 +198,18 @@ function displacedBy(
   // A framework that has never named or launched a task may only be hoarding, so count one task.
   if (!demand?.hasRequested() && !demand?.statedSize && !demand?.historyOf(offer.role).lastTask)
     return size;
-  const beside = copiesIn(subtract(offer.resources, group.resources), size);
-  return max(size, subtract(total, times(size, beside)));
+  const tasksThatStillFit = copiesIn(subtract(offer.resources, group.resources), size);
+  return max(size, subtract(total, times(size, tasksThatStillFit)));
 }
 
 /** Names a framework in the tree of roles. No real role's name begins with a space. */
-const clientPath = (framework: FrameworkId) => ` ${framework}` as RolePath;
+const frameworkPath = (framework: FrameworkId) => ` ${framework}` as RolePath;
 
 /**
  * Adds the frameworks of the group's role to the tree, as children of that role with equal weights.
  * Mezzo's own jobs count as one framework. Negative ids differ from those of all roles.
  */
-function withClients({ world }: PlanTools, tree: ShareTree, { role }: TaskGroup): ShareTree {
+function withFrameworks({ world }: PlanTools, tree: ShareTree, { role }: TaskGroup): ShareTree {
   let id = 0;
   const allocatedTo = (framework: FrameworkId): Resources => {
     if (framework !== JOBS_FRAMEWORK) return runningOf(world, framework, role).allocated;

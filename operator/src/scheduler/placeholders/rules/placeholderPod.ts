@@ -20,11 +20,7 @@ import { withDeviceTolerations } from '../../../tasks/deviceTolerations.ts';
 import type { NodeDemand } from '../decideNodeDemand.ts';
 import { poolTerms } from './poolTerms.ts';
 
-/**
- * The `schedulerName` of placeholders. A *placeholder* is a Pod that asks node autoscalers for
- * room. No scheduler has this name, so a placeholder is never bound. The chart's admission policy
- * requires this name.
- */
+/** No scheduler has this name, so a placeholder is never bound. The chart's admission policy requires it. */
 const NO_SCHEDULER = 'mezzo-placeholder';
 /** The annotation that holds the key of a placeholder's workload or framework. */
 export const PLACEHOLDER_FOR = 'mezzo.dev/placeholder-for';
@@ -38,9 +34,7 @@ const LANE_LABEL = 'mezzo.dev/placeholder-lane';
 export interface PlaceholderSettings {
   readonly namespace: string;
   readonly priorityClass: string;
-  /**
-   * The container image. It is never pulled, but a cluster's admission policies may check its name.
-   */
+  /** It is never pulled, but a cluster's admission policies may check its name. */
   readonly image: string;
   readonly maxPods: number;
   /**
@@ -107,7 +101,8 @@ export function placeholderPods(
 /** Karpenter tries the terms in their order, so those of the preferred pool come first. */
 function nodeTermsOf({ group, pools, excluded = [] }: NodeDemand, objects: readonly PoolObject[]) {
   const own = newNodeTerms(group);
-  return (pools ? poolTerms(objects, pools) : [[]]).flatMap((ofPool) =>
+  const anyPool = [[]];
+  return (pools ? poolTerms(objects, pools) : anyPool).flatMap((ofPool) =>
     own.map((term) => ({ matchExpressions: [...term, ...ofPool, ...excluded] })),
   );
 }
