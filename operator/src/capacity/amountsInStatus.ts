@@ -2,19 +2,13 @@ import type { Resources } from '../../../common/model/resources.ts';
 import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
 import type { ConditionValue } from '../runtime/rules/conditions.ts';
 
-/**
- * Formats every resource that appears in `names` or `amounts`, including resources whose amount is
- * zero.
- */
+/** Formats `amounts`, and adds a zero for each other resource in `names`. */
 export function formatWithZeros(names: Resources, amounts: Resources): { [name: string]: string } {
   const zeros = Object.keys(names).map((name) => [name, formatQuantity(name, 0)]);
   return { ...Object.fromEntries(zeros), ...formatResources(amounts) };
 }
 
-/**
- * Returns the status condition for a shadowed object: an object that has no effect because an older
- * object has the same path.
- */
+/** The condition of an object that has no effect, because an older object has the same path. */
 export function shadowedBy(
   kind: string,
   field: string,

@@ -144,10 +144,7 @@ export function countSums(tasks: readonly TaskView[], offers: readonly Offered[]
   return withOffers(tally.sums(), offers);
 }
 
-/**
- * Takes each role's own totals. Returns a function that gives a role's totals including its
- * sub-roles.
- */
+/** Takes each role's own totals, and returns a function for its totals with all sub-roles. */
 export function withSubRoles(
   roles: readonly (Sums & { readonly role: string })[],
 ): (role: string) => Sums {

@@ -11,11 +11,7 @@ import { isService, needsOf } from './rules/needs.ts';
 import { ordinalOf } from './rules/owners.ts';
 import { readSettings } from './rules/settings.ts';
 
-/**
- * Mezzo can *move* a running guest to make room for other work: it evicts the Pod, and holds room
- * on another node for the replacement. Returns how this guest would move; undefined if it may not,
- * or if Mezzo would not place its replacement.
- */
+/** Returns how a guest would move; undefined if it may not, or if Mezzo would not place its replacement. */
 export function decideGuestMobility(task: TaskView, gang: Workload['gang']): Mobility | undefined {
   const { pod } = task;
   if (!isGuestPod(pod) || controllerOf(pod) === undefined || hasOtherScheduler(pod))

@@ -46,16 +46,18 @@ export function gatherGangBounds(
   plan: GuestGangPlan,
   where: Whereabouts,
 ): GangBounds {
-  const domain = gatherDomain(
-    world,
-    plan.head.guest.gang?.topologyKey,
-    where.staying.map(taskViewOf),
-  );
-  const pools = new Map(
-    plan.parts.map(({ name }) => [plan.gang?.parts && name, poolsOfPart(world, plan, where, name)]),
+  const topologyKey = plan.head.guest.gang?.topologyKey;
+  const domain = gatherDomain(world, topologyKey, where.staying.map(taskViewOf));
+  // In a gang without declared parts, the `part` of each group is undefined.
+  const hasParts = plan.gang?.parts !== undefined;
+  const poolsByPart = new Map(
+    plan.parts.map(({ name }) => [
+      hasParts ? name : undefined,
+      poolsOfPart(world, plan, where, name),
+    ]),
   );
   const inPools = (group: TaskGroup): TaskGroup => {
-    const own = pools.get(group.gang?.part) ?? [];
+    const own = poolsByPart.get(group.gang?.part) ?? [];
     return plan.isForming || own.length > 0 ? withGangPools(world, group, own) : group;
   };
   return {
@@ -103,20 +105,27 @@ function shortageOf(
   batches: readonly MemberBatch[],
   among = world.nodes.list(),
 ): GangShortage | undefined {
-  const nodes = batches.map(({ group }) =>
+  const nodesByPart = batches.map(({ group }) =>
     among.filter((node) => isPossibleNode(world, group, node)),
   );
+  const hasPartWithoutNodes = nodesByPart.some(({ length }) => length === 0);
   // The pending report explains a part without nodes. Nodes do not show the devices of claims.
-  if (nodes.some(({ length }) => length === 0) || batches.some(({ group }) => group.devices))
-    return undefined;
-  // The main part chooses the pool, and each other part must follow it if it can run there.
-  const pools = batches.map(({ group }) => possiblePools(world, group));
+  if (hasPartWithoutNodes || batches.some(({ group }) => group.devices)) return undefined;
+
+  // The main part chooses a pool. The whole gang runs there if every other part can and must follow.
+  const poolsByPart = batches.map(({ group }) => possiblePools(world, group));
   const mainAt = batches.findIndex(({ group }) => isInMainPart(group.gang));
-  const chosen = pools[mainAt] ?? pools[0] ?? new Map();
+  const mainPools = poolsByPart[mainAt] ?? poolsByPart[0] ?? new Map();
+  const canFollow = poolsByPart.every((own) =>
+    [...mainPools.keys()].every((pool) => own.has(pool)),
+  );
   const isInOnePool =
-    pools.every((own) => [...chosen.keys()].every((pool) => own.has(pool))) &&
-    batches.every(({ group: { gang } }) => gang?.choosesPool && !isAuxiliary(gang));
-  const usable = nodes.flat().filter((node) => !isInOnePool || chosen.has(poolOfNode(node)));
+    canFollow && batches.every(({ group: { gang } }) => gang?.choosesPool && !isAuxiliary(gang));
+  const usable = nodesByPart
+    .flat()
+    .filter((node) => !isInOnePool || mainPools.has(poolOfNode(node)));
+
+  // Compare each resource that the gang needs with the domain that has the most of it.
   const bounds = {
     topologyKey: batches[0]?.group.gang?.topologyKey,
     choosesPool: isInOnePool || undefined,
@@ -138,9 +147,8 @@ function shortageOf(
 }
 
 /**
- * A gang whose members have all stopped keeps their room as *vacancies*. Returns why the gang could
- * not start again on the nodes that are ready and schedulable, so that the room can be freed. Its
- * owner may create no Pod until the old ones are gone, so the old Pods stand in for the new ones.
+ * Returns why a stopped gang could not start again on the usable nodes, so that its vacancies can be
+ * freed. Its owner may create no Pod until the old ones are gone, so these stand in for the new ones.
  */
 export function gatherRestartFault(
   world: World,

@@ -62,25 +62,25 @@ export function neededUntilMs(status: PodSetStatus): number {
   return Math.max(keptUntilMs, contestIn(status)?.endsMs ?? keptUntilMs);
 }
 
+interface Wait {
+  readonly reason: Reason;
+  readonly pending: NonNullable<PodSetStatus['pending']>;
+}
+
+interface Notes {
+  readonly nowMs: number;
+  /** Describes the room that is held for members of a gang that do not exist yet. */
+  readonly hold: string | undefined;
+  readonly fault: JobFault | undefined;
+  /** Names the settings of Kueue that Mezzo does not follow for the waiting Pods. */
+  readonly ignored: string | undefined;
+}
+
 /** Returns the parts of the status that say whether Pods wait. */
 export function waitingStatus(
   { metadata: { generation = 1 }, status }: PodSetObject,
-  waiting:
-    | { readonly reason: Reason; readonly pending: NonNullable<PodSetStatus['pending']> }
-    | undefined,
-  {
-    nowMs,
-    hold,
-    fault,
-    ignored,
-  }: {
-    readonly nowMs: number;
-    /** Describes the room that is held for members of a gang that do not exist yet. */
-    readonly hold: string | undefined;
-    readonly fault: JobFault | undefined;
-    /** Names the settings of Kueue that Mezzo does not follow for the waiting Pods. */
-    readonly ignored: string | undefined;
-  },
+  waiting: Wait | undefined,
+  { nowMs, hold, fault, ignored }: Notes,
 ): PodSetStatus {
   const cause = waiting ? { reason: waiting.reason, message: waiting.pending.summary } : fault;
   const ready: ConditionValue = cause

@@ -39,8 +39,8 @@ const MAX_SETS = 10_000;
  */
 export class PodSetStatuses {
   /**
-   * The PodSets whose reason for waiting needs no polling, each with the time from its last report
-   * until a Pod's event must be repeated. The controller removes the entry before each reconcile.
+   * For each PodSet whose reason for waiting needs no polling: how long its last report stays valid.
+   * The controller removes the entry before each reconcile.
    */
   readonly stableForMs = new Map<string, number>();
   readonly #options: StatusOptions;
@@ -55,7 +55,7 @@ export class PodSetStatuses {
     this.#pauses = new ExpiringCache(options.clock, MAX_SETS);
   }
 
-  /** True if the object has the status that a report is writing. Its event needs no reconcile. */
+  /** True if the object has the status that a report is writing. That change needs no reconcile. */
   isBeingWritten(key: string, { status }: PodSetObject): boolean {
     return equalJson(status ?? {}, this.#writing.get(key));
   }
@@ -64,19 +64,22 @@ export class PodSetStatuses {
     const { kube, clock, workloads, scheduler, pace, questions } = this.#options;
     const { key, entries, stuck } = queue;
     const { status = {} } = workloads.objectOf(key) ?? {};
+
+    // 1. Emit the warnings, which are never paused.
     this.#reports.reportUnclearSize(queue);
     const ignored = this.#reports.reportIgnoredSettings(queue);
     this.#reports.reportUngated(queue, status);
 
+    // 2. Explain why the gated Pods wait, unless the last report is too recent and no user asks.
     const records = this.#recordsOf(queue);
-    const hasFault = queue.blocked.size > 0 || scheduler.rejectionOf(key) !== undefined;
-    // A plain wait has no fault and no records, so its report is never urgent.
-    const isPlain = !hasFault && !Object.values(records).some(Boolean);
+    const isRefused = queue.blocked.size > 0 || scheduler.rejectionOf(key) !== undefined;
+    const isUrgent = isRefused || Object.values(records).some(Boolean);
     const hasGatedPods = entries.size > 0;
-    if (hasGatedPods && !questions.isAsked(key) && this.#isPaused(key, isPlain)) return;
+    if (hasGatedPods && !questions.isAsked(key) && this.#isPaused(key, isUrgent)) return;
     if (hasGatedPods) this.#pauses.set(key, true, MIN_PAUSE_MS);
     const waiting = this.#reports.reportGated(queue, status, questions.isAsked(key));
 
+    // 3. Build the next status, and show it to the users who ask.
     const object = workloads.objectOf(key);
     if (object === undefined) return pace.forget(key);
     const fault = stuck.fault ?? stuck.warning;
@@ -87,17 +90,16 @@ export class PodSetStatuses {
     const next = { ...object.status, ...changes };
     questions.answer(key, { metadata: object.metadata, spec: object.spec, status: next });
 
+    // 4. Stop here if the write of a new reason must wait.
     const delayMs = waiting ? pace.waitMs(key, decideWaitDelay(object.status ?? {}, next)) : 0;
-    // A busy cluster delays the write. A newer reason would be stored no sooner, so a plain wait is
-    // not explained again until then.
-    if (isPlain && delayMs > MIN_PAUSE_MS && delayMs <= pace.mergeMs(key))
-      this.#pauses.set(key, true, delayMs);
+    if (!isUrgent) this.#maybeExtendPause(key, delayMs);
     if (delayMs > 0) return;
     pace.forget(key);
     // No watch reports a change of a claim, so Pods with claims are always polled.
     if (waiting?.lastsMs !== undefined && !queue.members.gated.some(hasClaims))
       this.stableForMs.set(key, waiting.lastsMs);
 
+    // 5. Store the status, or delete an object that has nothing left to say.
     if (neededUntilMs(next) > clock.nowMs()) {
       this.#writing.set(key, next);
       await savePodSet(kube, object, changes)
@@ -126,9 +128,19 @@ export class PodSetStatuses {
     };
   }
 
-  /** A pause of up to `MIN_PAUSE_MS` delays every report. A longer one delays only a plain wait. */
-  #isPaused(key: string, isPlain: boolean): boolean {
+  /**
+   * A busy cluster delays every change of a status, by up to `mergeMs`. A newer reason would be
+   * stored no sooner, so the pause lasts until the write. A longer delay extends no pause.
+   */
+  #maybeExtendPause(key: string, writeDelayMs: number): void {
+    if (writeDelayMs > MIN_PAUSE_MS && writeDelayMs <= this.#options.pace.mergeMs(key))
+      this.#pauses.set(key, true, writeDelayMs);
+  }
+
+  /** An urgent report does not wait for the end of an extended pause. */
+  #isPaused(key: string, isUrgent: boolean): boolean {
     const leftMs = this.#pauses.leftMs(key);
-    return leftMs > MIN_PAUSE_MS ? isPlain : leftMs > 0;
+    const isExtended = leftMs > MIN_PAUSE_MS;
+    return leftMs > 0 && !(isExtended && isUrgent);
   }
 }

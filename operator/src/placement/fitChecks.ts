@@ -52,9 +52,7 @@ export interface AgentHost extends Host {
 /** The inputs, apart from the host, that the checks need for one more task of a group. */
 export interface FitContext {
   readonly group: TaskGroup;
-  /**
-   * The placement rules of the Pod template and of other Pods. If unset, no such rules are checked.
-   */
+  /** The placement rules of the Pod template and of other Pods. If unset, they are not checked. */
   readonly rules: PlacementRules | undefined;
   readonly refusals: ReadonlyMap<AgentId, Refusal> | undefined;
   /** The workload's recent failures by agent. Read it with `failuresOn`. */
@@ -75,9 +73,7 @@ export interface FitCheck {
   readonly reads: 'agent' | 'otherPods' | 'podCount' | 'resources';
   /** Returns undefined if the host passes the check. */
   readonly veto: (host: Host, context: FitContext) => Veto | undefined;
-  /**
-   * Returns the resources that the host lacks for one task. Only resource checks have this field.
-   */
+  /** Returns the resources that the host lacks for one task. Only resource checks have it. */
   readonly lacks?: (host: Host, group: TaskGroup) => Resources;
 }
 
@@ -153,10 +149,7 @@ const FIT_CHECKS: readonly FitCheck[] = [
   },
 ];
 
-/**
- * A list with one check, which tests the node's taints and labels. The check ignores whether the
- * agent is closed at present, for example by a maintenance window.
- */
+/** Only the check of the node's taints and labels. It ignores whether the agent is closed at present. */
 export const NODE_RULES = FIT_CHECKS.filter(({ name }) => name === 'NodeRules');
 
 export const POD_LIMIT = 'PodLimitReached';

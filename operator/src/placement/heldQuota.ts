@@ -1,5 +1,4 @@
-// Mezzo promises quota to work that has not started yet: to an instance with a hold, to a successor,
-// or to the rollback of an update. This file says when a waiting task must leave such quota unused.
+// Says when a waiting task must leave quota unused, because it is promised to other work.
 
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import { type Hold } from '../capacity/hold.ts';

@@ -35,11 +35,11 @@ import type { Simulation } from './simulation.ts';
 export function limitOnAllAgents({ quota, hosts }: Simulation, group: TaskGroup, pool?: string) {
   const vetoOf = pool === undefined ? quotaVeto : poolVeto;
   const veto = vetoOf(quota, { ...group, pool }, LIMIT_CHECKS);
-  const isExempt = (host: AgentHost): boolean =>
+  const avoidsLimit = (host: AgentHost): boolean =>
     !isEmpty(host.reserved ?? {}) &&
     (pool === undefined || poolOf(host.agent).name === pool) &&
     !vetoOf(quota, requestOn(host, group), LIMIT_CHECKS);
-  return veto === undefined || hosts.some(isExempt) ? undefined : veto;
+  return veto === undefined || hosts.some(avoidsLimit) ? undefined : veto;
 }
 
 /**
@@ -134,7 +134,6 @@ function heldForOthers(
     tier: code === 'TierLimit' ? group.tier : undefined,
     pool,
   });
-  // The ledger lists the quota that is promised to tasks which have not started.
   const kept = keptFrom(quota.kept, group).filter(({ kind }) => kind !== 'rollback');
   // A role's limit counts all held room, even beyond the promise. A tier's limit counts the promise.
   const countedPart = (entry: LedgerEntry) =>

@@ -26,10 +26,7 @@ export const contextAlone = (group: TaskGroup, cluster: SeenCluster | undefined)
     group,
   );
 
-/**
- * Whether the group's constraints and `checks` would allow a task on the agent if the agent were
- * empty. Ignores the agent's size.
- */
+/** Whether the group's constraints and `checks` allow a task on the empty agent, whatever its size. */
 export function isAllowedWhenEmpty(
   agent: AllocatorAgent,
   context: FitContext,
@@ -113,15 +110,15 @@ export function roomWhenEmpty(
 ): number {
   const placement = groupPlacement(group);
   const countOn = counterFor(group, cluster);
-  const neededLabels = [...placement.spread, ...placement.podAffinity];
+  const topologyRules = [...placement.spread, ...placement.podAffinity];
   const perAgent = placement.hostPorts.length > 0 ? 1 : enough;
   const rooms: AgentRoom[] = [];
   let sum = 0;
-  let nextCount = 1;
+  let countAgainAt = 1;
   for (const agent of agents) {
     const { id, attributes } = agent;
     const { labels = attributes, podLimit = enough } = cluster?.node(id) ?? {};
-    if (neededLabels.some(({ topologyKey }) => labels[topologyKey] === undefined)) continue;
+    if (topologyRules.some(({ topologyKey }) => labels[topologyKey] === undefined)) continue;
     const tasks = Math.min(
       perAgent,
       podLimit,
@@ -131,9 +128,9 @@ export function roomWhenEmpty(
     sum += tasks;
     // A few agents usually suffice, so try to return early. `countOn` reads all agents collected so
     // far. To keep the total cost linear, call it again only when their number has doubled.
-    if (sum < enough || rooms.length < nextCount) continue;
+    if (sum < enough || rooms.length < countAgainAt) continue;
     if (countOn(rooms, readsPods) >= enough) return enough;
-    nextCount = 2 * rooms.length;
+    countAgainAt = 2 * rooms.length;
   }
   const isAlone = readsPods && cluster !== undefined && !hasMatchingPod(placement, cluster);
   return Math.min(enough, countOn(rooms, isAlone));
@@ -154,7 +151,7 @@ function counterFor(group: TaskGroup, cluster: SeenCluster | undefined) {
   const selectsItself = (term: PodPlacement['podAffinity'][number]): boolean =>
     termMatchesPod(term, placement, cluster ?? NO_NAMESPACES);
   // These limits are constants. The limit of a spread rule depends on the other domains.
-  const fixed: DomainLimit[] = [
+  const fixedLimits: DomainLimit[] = [
     ...group.constraints
       .filter(({ operator }) => operator === 'MaxPerValue')
       .map(({ attribute, limit = 1 }) => ({
@@ -173,8 +170,8 @@ function counterFor(group: TaskGroup, cluster: SeenCluster | undefined) {
   const isConfined = group.gang?.topologyKey !== undefined || group.gang?.choosesPool;
 
   const countInDomain = (rooms: readonly AgentRoom[], isAlone: boolean): number => {
-    const ofSpread = spreads.map((spread) => spreadLimit(spread, { rooms, fixed, isAlone }));
-    return countWithinLimits(rooms, [...fixed, ...ofSpread]);
+    const ofSpread = spreads.map((spread) => spreadLimit(spread, { rooms, fixedLimits, isAlone }));
+    return countWithinLimits(rooms, [...fixedLimits, ...ofSpread]);
   };
   return (rooms: readonly AgentRoom[], isAlone: boolean): number => {
     // Without an existing Pod to join, tasks with affinity to each other must share one domain.
@@ -203,14 +200,14 @@ function domainsOf(rule: SpreadRule, placement: PodPlacement, cluster?: SeenClus
 
 interface SpreadInput {
   readonly rooms: readonly AgentRoom[];
-  readonly fixed: readonly DomainLimit[];
+  readonly fixedLimits: readonly DomainLimit[];
   readonly isAlone: boolean;
 }
 
 /** Returns a spread rule's limit: the tasks that fit in the smallest domain, plus `maxSkew`. */
 function spreadLimit(
   { rule, domains }: { readonly rule: SpreadRule; readonly domains: number },
-  { rooms, fixed, isAlone }: SpreadInput,
+  { rooms, fixedLimits, isAlone }: SpreadInput,
 ): DomainLimit {
   const domainOf = labelOf(rule.topologyKey);
   if (rule.minDomains > 1 && domains < rule.minDomains) return { domainOf, tasks: rule.maxSkew };
@@ -219,7 +216,7 @@ function spreadLimit(
   if (!isAlone || rule.honorsTaints) return { domainOf, tasks: Number.POSITIVE_INFINITY };
   const usable = [...Map.groupBy(rooms, domainOf).values()];
   const smallest = usable.reduce(
-    (least, inDomain) => Math.min(least, countWithinLimits(inDomain, fixed)),
+    (least, inDomain) => Math.min(least, countWithinLimits(inDomain, fixedLimits)),
     usable.length < domains ? 0 : Number.POSITIVE_INFINITY,
   );
   return { domainOf, tasks: smallest + rule.maxSkew };

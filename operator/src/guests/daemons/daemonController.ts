@@ -32,10 +32,7 @@ interface Options extends GuestTools, RoleTaskSources {
 
 /** Limits span namespaces, so one reconcile decides about all Pods. */
 const KEY = 'all';
-/**
- * No event says that quota has become free, so the controller polls: faster while quota is
- * *promised*, that is, reserved for a gated Pod.
- */
+/** No event says that quota has become free, so the controller polls: faster while a Pod has a promise. */
 const CHECK_MS = { promised: 1_000, waiting: 5_000 };
 const REST_MS = 100;
 const WRITES_AT_ONCE = 16;

@@ -26,6 +26,7 @@ export const AHEAD_MS = { min: 120_000, max: 600_000 };
 const MARGIN_MS = 90_000;
 /** A deadline is near for this long, which is how long the operator may be down without harm to it. */
 export const NEAR_MS = 300_000;
+const NO_CREDIT_MS = 0;
 
 const Credit = z.object({
   seconds: z.int().min(0),
@@ -67,7 +68,7 @@ export function deadlineOf(job: OwnerObject) {
   const current = job.spec?.activeDeadlineSeconds;
   if (current === undefined) return undefined;
   const ownMs = ownSecondsOf(job, current) * 1000;
-  return { ownMs, endMs: startMsOf(job) + ownMs + decideCredit(job, 0, undefined).seconds * 1000 };
+  return { ownMs, endMs: startMsOf(job) + ownMs + storedCreditOf(job).seconds * 1000 };
 }
 
 /**
@@ -77,15 +78,17 @@ export function deadlineOf(job: OwnerObject) {
 export const maxAheadMs = (waitedMs: number): number =>
   [AHEAD_MS.min, AHEAD_MS.max / 2].find((ms) => waitedMs / 4 <= ms) ?? AHEAD_MS.max;
 
-/**
- * Returns the Job's credit in seconds, and the time up to which it covers the wait. If Pods wait
- * since `waitsSinceMs` and the next credit is due, the credit grows.
- */
-function decideCredit(job: OwnerObject, nowMs: number, waitsSinceMs: number | undefined) {
-  const untilMs = coveredMsOf(job) ?? 0;
+/** Returns the Job's credit in seconds, and the time up to which it covers the wait. */
+function storedCreditOf(job: OwnerObject) {
+  const untilMs = coveredMsOf(job) ?? NO_CREDIT_MS;
   // A resumed or copied Job has a new start, and waits before that do not count.
   const mostSeconds = Math.max(0, Math.ceil((untilMs - startMsOf(job)) / 1000));
-  const seconds = Math.min(creditOf(job).seconds, mostSeconds);
+  return { seconds: Math.min(creditOf(job).seconds, mostSeconds), untilMs };
+}
+
+/** Adds to the stored credit, if Pods wait since `waitsSinceMs` and the next credit is due. */
+function decideCredit(job: OwnerObject, nowMs: number, waitsSinceMs: number | undefined) {
+  const { seconds, untilMs } = storedCreditOf(job);
   if (waitsSinceMs === undefined || nowMs < nextCreditMs(job)) return { seconds, untilMs };
   const aheadMs = Math.min(AHEAD_MS.max, Math.max(AHEAD_MS.min, (nowMs - waitsSinceMs) / 4));
   const fromMs = Math.max(untilMs, waitsSinceMs, startMsOf(job));
@@ -115,27 +118,27 @@ export function decideDeadline(
   const isStopped = isJobStopped(job);
   if (isStopped && own === current) return cleanUp(job);
   const { seconds, untilMs } = decideCredit(job, nowMs, waitsSinceMs);
-  if (untilMs === 0) return undefined;
+  if (untilMs === NO_CREDIT_MS) return undefined;
+
   // Until the deadline is near, Mezzo only ever lowers it.
-  const allowed = isStopped ? own : own + seconds;
-  const wanted = nowMs >= nearMsOf(job) ? allowed : Math.min(current, allowed);
-  const present = managersOf(job);
-  /** The managers that the field would have without Mezzo. */
-  const managers = present.includes(MEZZO) ? (stored.managers ?? present) : present;
-  const credit =
-    wanted === current ? { ...stored, seconds } : { seconds, written: wanted, managers };
+  const withCredit = isStopped ? own : own + seconds;
+  const next = nowMs >= nearMsOf(job) ? withCredit : Math.min(current, withCredit);
+  const changesDeadline = next !== current;
+  const managersNow = managersOf(job);
+  const managers = managersNow.includes(MEZZO) ? (stored.managers ?? managersNow) : managersNow;
+  const credit = changesDeadline ? { seconds, written: next, managers } : { ...stored, seconds };
   const annotations = {
     [DEADLINE_EXTENDED_UNTIL]: isoTime(untilMs),
     [DEADLINE_CREDIT]: JSON.stringify(credit),
-    [OWN_DEADLINE]: wanted === own ? null : String(own),
+    [OWN_DEADLINE]: next === own ? null : String(own),
   };
-  if (wanted !== current)
-    return { metadata: { annotations }, spec: { activeDeadlineSeconds: wanted } };
-  const managedFields = decideManagers(job, managers);
-  const isSame =
+  if (changesDeadline) return { metadata: { annotations }, spec: { activeDeadlineSeconds: next } };
+
+  const handBack = decideManagers(job, managers);
+  const isRecorded =
     untilMs === coveredMsOf(job) &&
     (job.metadata.annotations?.[OWN_DEADLINE] ?? null) === annotations[OWN_DEADLINE];
-  return isSame && !managedFields ? undefined : { metadata: { annotations, ...managedFields } };
+  return isRecorded && !handBack ? undefined : { metadata: { annotations, ...handBack } };
 }
 
 /** Removes Mezzo's annotations, and gives the field back to its managers. */

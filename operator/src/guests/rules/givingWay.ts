@@ -63,17 +63,17 @@ export function sortRoleTasks(
 ): RoleTasks {
   const staying = tasks.filter((task) => !isLeaving(task)).sort(lowestAndYoungestFirst);
   const essentials = Essentials.among(staying, termsOf);
-  const {
-    spare = [],
-    essential = [],
-    system = [],
-  } = Object.groupBy(staying, (task) => {
-    if (isSystemPod(task.pod)) return 'system';
-    if (isEssential(essentials.judge(task).grade)) return 'essential';
-    // The following tasks are judged as if this one were gone.
-    essentials.setRemoved(task, true);
-    return 'spare';
-  });
+  const spare: TaskView[] = [];
+  const essential: TaskView[] = [];
+  const system: TaskView[] = [];
+  for (const task of staying)
+    if (isSystemPod(task.pod)) system.push(task);
+    else if (isEssential(essentials.judge(task).grade)) essential.push(task);
+    else {
+      spare.push(task);
+      // The following tasks are judged as if this one were gone.
+      essentials.setRemoved(task, true);
+    }
   return {
     leaving: tasks.filter(isLeaving),
     spare,

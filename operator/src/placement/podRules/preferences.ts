@@ -6,15 +6,9 @@ import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
 import { Spreading } from './spreading.ts';
 import { TopologyCounts } from './topologyCounts.ts';
 
-/**
- * The penalty for each PreferNoSchedule taint that the Pod does not tolerate. The penalty is larger
- * than the weight of any preferred affinity term, which is 1 to 100.
- */
+/** The penalty for each untolerated PreferNoSchedule taint. It outweighs any affinity term (1 to 100). */
 const TAINT_POINTS = 200;
-/**
- * The penalty for uneven spreading under a `ScheduleAnyway` spread constraint. It applies once for
- * each matching Pod in the node's topology domain.
- */
+/** The penalty of a `ScheduleAnyway` spread constraint, for each matching Pod in the node's domain. */
 const SPREAD_POINTS = 20;
 
 /**
@@ -25,10 +19,7 @@ const SPREAD_POINTS = 20;
 export class Preferences {
   readonly #placement: PodPlacement;
   readonly #spreading: Spreading | undefined;
-  /**
-   * The preferred Pod affinity terms, each with the counts of the Pods that match it. An
-   * anti-affinity term has a negative weight.
-   */
+  /** The preferred Pod affinity terms. An anti-affinity term has a negative weight. */
   readonly #podTerms: readonly (Weighted<PodTerm> & { readonly counts: TopologyCounts })[];
   /** True if the score depends on other Pods, so that `podPoints` can differ from 0. */
   readonly dependOnPods: boolean;

@@ -22,8 +22,7 @@ function strandedBy({ forecast, order }: PreemptionState, victim: TaskView): rea
 }
 
 /**
- * Returns the victims plus the remaining members of broken gangs. A gang *breaks* when it falls
- * below its minimum size, and all its members then stop. This function removes the added members
+ * Returns the victims plus the remaining members of the gangs that they break, and removes those members
  * from the forecast. It stops adding at `MAX_VICTIMS` tasks, and skips members on unreachable agents,
  * because a preemption waits for all its victims. The gang's controller stops the rest.
  */
@@ -43,11 +42,10 @@ export function withBrokenGangs(
 }
 
 /**
- * Like `obstacleOn`, but also considers broken gangs. If evictions take a gang below its minimum
- * size, the remaining members stop too. Stopping such a member can cause an obstacle in two ways:
- * - The waiting task or a planned task needs the member for a Pod affinity or spread rule.
- * - The member runs on a cordoned or tainted agent. Once it stops, Mezzo must keep more room free
- *   for the guarantee of its role. The freed room does not count for that, so other agents pay.
+ * Like `obstacleOn`, but as if the remaining members of broken gangs had stopped too. The loss of such
+ * a member can cause an obstacle in two ways:
+ * - It is an *anchor*: the waiting task or a planned task needs it for an affinity or spread rule.
+ * - It runs on a cordoned or tainted agent. Its role's guarantee then needs free room on other agents.
  *
  * The call leaves the forecast unchanged.
  */
@@ -58,23 +56,19 @@ export function obstacleAfterGangs(
 ): AgentObstacle | undefined {
   const { forecast } = state;
   const first = obstacleOn(forecast, group, agent);
-  // An *anchor* is a running task that a planned task needs for such a rule. The *backing* of an
-  // agent says whether its free room can meet guarantees.
+  if (first !== undefined) return first;
   const anchors = forecast.anchors?.mayExistFor(group) ? forecast.anchors : undefined;
   const backings = forecast.quota?.backings;
-  if (first !== undefined) return first;
   if (anchors === undefined && backings === undefined) return undefined;
   const stranded = forecast
     .oneVictimPerGang()
     // Skip the waiting task's own job. An update removes the old task from the forecast like a
     // victim, but the successor replaces that task, so the gang does not break.
     .flatMap((victim) => (victim.jobUid === group.jobUid ? [] : strandedBy(state, victim)));
-  const members = [...new Set(stranded)].filter(
-    (task) =>
-      (backings !== undefined && backings.get(task.agent) !== 'untainted') ||
-      anchors?.countsFor(task, group) ||
-      anchors?.has(task, group),
-  );
+  const members = [...new Set(stranded)].filter((task) => {
+    const isOnRestrictedAgent = backings !== undefined && backings.get(task.agent) !== 'untainted';
+    return isOnRestrictedAgent || anchors?.countsFor(task, group) || anchors?.has(task, group);
+  });
   if (members.length === 0) return undefined;
   let losesAnchor = false;
   for (const task of members) {

@@ -39,11 +39,14 @@ export function delayOn(
   // Put the leaving tasks back for a moment, to see whether the task fits beside them.
   for (const task of leaving) forecast.toggle(task);
   // Resources come first: they usually decide, and the other checks must read all earlier holds.
-  const isShort = () => !fits(group.resources, forecast.hostFor(agent, group).resources);
-  const awaitsRoom = leaving.length > 0 && (isShort() || !!obstacleOn(forecast, group, agent));
-  const whileLeaving = awaitsRoom ? undefined : offersInTheWay(forecast, group, agent);
-  for (const _task of leaving) forecast.undo();
-  const rescind = whileLeaving ?? offersInTheWay(forecast, group, agent);
+  const awaitsRoom =
+    leaving.length > 0 &&
+    (!fits(group.resources, forecast.hostFor(agent, group).resources) ||
+      obstacleOn(forecast, group, agent) !== undefined);
+  // The offers are judged as of the task's start: after the leaving tasks if it waits, else beside them.
+  if (awaitsRoom) for (const _task of leaving) forecast.undo();
+  const rescind = offersInTheWay(forecast, group, agent);
+  if (!awaitsRoom) for (const _task of leaving) forecast.undo();
   const awaitsQuota = forecast.awaitsQuota(agent, group) && !hasQuota();
   return { rescind, awaitsTasks: awaitsRoom || awaitsQuota, awaitsQuota };
 }
@@ -66,10 +69,10 @@ function offersInTheWay(forecast: Forecast, group: TaskGroup, agent: AllocatorAg
   const rescind: OfferId[] = [];
   const offers = forecast.offersOn(agent.id);
   const host = offers.length > 0 && forecast.quota ? forecast.hostFor(agent, group) : undefined;
-  const uncharged = min(group.resources, host?.reserved ?? {});
+  const neededReserved = min(group.resources, host?.reserved ?? {});
   for (const offer of offers) {
     const { resources, reserved = {} } = forecast.hostFor(agent, group, [...spared, offer]);
-    if (fits(group.resources, resources) && fits(uncharged, reserved)) spared.push(offer);
+    if (fits(group.resources, resources) && fits(neededReserved, reserved)) spared.push(offer);
     else rescind.push(offer.id);
   }
   return rescind;
@@ -88,9 +91,7 @@ function offersUnderQuota(
   if (forecast.quota === undefined || !forecast.hasOffers) return [];
   const offers = forecast.offers().filter(({ id }) => !rescinded.includes(id));
   const poolOfOffer = (offer: RescindableOffer) => poolOf(forecast.agents.get(offer.agent)).name;
-  // The quota checks accept only tasks. An offer has no tier, so `revocable` serves as a dummy
-  // value. The value is harmless: the checks read only the limit of the preempting task's tier,
-  // and that tier is never `revocable`.
+  // The quota checks need a tier, which offers lack. `revocable` is safe: no preempting task has it.
   const charged = (offer: RescindableOffer, resources: Resources): ChargedTask => ({
     role: offer.role,
     tier: 'revocable',
@@ -99,14 +100,16 @@ function offersUnderQuota(
     jobUid: undefined,
     pool: poolOfOffer(offer),
   });
-  const alike = Map.groupBy(offers, (offer) => `${offer.role} ${poolOfOffer(offer)}`);
-  const use = [...alike.values()].reduce(
-    (sum, same) =>
-      withTask(sum, charged(same[0] as RescindableOffer, sumOf(same.map(unreserved))), 1),
-    forecast.quota,
-  );
-  const veto = quotaVeto(use, requestOn(forecast.hostFor(agent, group), group));
+  // Charge the offers, summed by role and pool, and see whether the task then exceeds a quota.
+  let withOffers = forecast.quota;
+  for (const alike of Map.groupBy(offers, (each) => `${each.role} ${poolOfOffer(each)}`).values()) {
+    const sum = charged(alike[0] as RescindableOffer, sumOf(alike.map(unreserved)));
+    withOffers = withTask(withOffers, sum, 1);
+  }
+  const veto = quotaVeto(withOffers, requestOn(forecast.hostFor(agent, group), group));
   if (veto === undefined || veto.code === 'TierLimit') return [];
+
+  // Rescind offers under that quota until they add up to the task's need of the scarce resource.
   const rescind: OfferId[] = [];
   let lacks = group.resources;
   for (const offer of offers) {

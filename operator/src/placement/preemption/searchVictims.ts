@@ -11,11 +11,18 @@ import type { Forecast } from './forecast.ts';
 
 /** Maximum number of victims for one instance. It exceeds a kubelet's default limit of 110 Pods. */
 export const MAX_VICTIMS = 128;
-/**
- * Maximum number of search steps on one agent. The limit is `finding` until a set of victims makes
- * enough room. The limit is `improving` while the search looks for a better set.
- */
+/** The most search steps on one agent: for `finding` a set of victims, and for `improving` on it. */
 const MAX_STEPS = { finding: 1_000, improving: 100 } as const;
+
+/** The cost of one step of the search, in visits. */
+const STEP_VISITS = 50;
+/**
+ * A `Damage` is a list of criteria, the most important first. This is the index of the number of
+ * victims. The criteria before it count what is worse to lose, such as production or essential tasks.
+ */
+export const COUNT = 9;
+/** The index of the criterion that is lower for victims from roles with a higher share. */
+const ROLE_COST = 10;
 
 /** The input of the search for victims on one agent. */
 export interface VictimSearch {
@@ -63,8 +70,8 @@ export interface SearchResult {
 export function searchVictims(search: VictimSearch): SearchResult {
   const { forecast } = search;
   const { effort } = forecast;
-  const allowance = Math.floor(effort.left / 2);
-  let spent = 0;
+  const maxEffort = Math.floor(effort.left / 2);
+  let spentEffort = 0;
   let isOutOfEffort = false;
   // The tasks whose sets have all been tried, given the victims that are chosen now.
   const excluded = new Set<TaskView>();
@@ -78,45 +85,45 @@ export function searchVictims(search: VictimSearch): SearchResult {
 
   /** Step 4. */
   function accept(chosen: readonly TaskView[]): void {
-    spent += STEP_VISITS * chosen.length;
+    spentEffort += STEP_VISITS * chosen.length;
     const victims = withoutNeedless(search, chosen);
     const damage = search.damageOf(victims);
     if (isBetter(damage)) best = { victims, damage };
     stepsLeft = Math.min(stepsLeft, MAX_STEPS.improving);
   }
 
-  /** Steps 1 to 3. `roles` is the entry `ROLES` in the damage of `chosen`. */
-  function descend(chosen: readonly TaskView[], roles = 0): void {
+  /** Steps 1 to 3. `roleCost` is that of the `chosen` victims. */
+  function descend(chosen: readonly TaskView[], roleCost = 0): void {
     stepsLeft -= 1;
     const obstacle = search.obstacle();
     if (obstacle === undefined) return accept(chosen);
     const easing = search.candidates(obstacle).filter((task) => !excluded.has(task));
     const allowed = easing.filter((task) => isAllowed(search, chosen, task));
     forecast.visits += STEP_VISITS + easing.length;
-    spent += STEP_VISITS + excluded.size + easing.length * (chosen.length + 1);
+    spentEffort += STEP_VISITS + excluded.size + easing.length * (chosen.length + 1);
     const isDeadEnd = !maySuffice(allowed, obstacle);
     if (isDeadEnd || chosen.length === MAX_VICTIMS) {
       deadEnd ??= isDeadEnd ? obstacle : { ...obstacle, maxVictims: MAX_VICTIMS };
-      // No task helps to remove this obstacle, so other sets of victims would fail too. Stop the
-      // search, unless a chosen victim may have caused the obstacle. In that case another set may
-      // succeed, so allow a few more steps.
-      if (easing.length + excluded.size === 0)
+      // If no task at all helps, other sets fail too, unless a chosen victim has caused the obstacle.
+      const nothingHelps = easing.length === 0 && excluded.size === 0;
+      if (nothingHelps)
         stepsLeft = Math.min(stepsLeft, mayBeCausedByVictims(obstacle) ? MAX_STEPS.improving : 0);
       return;
     }
-    isOutOfEffort ||= spent > allowance;
+    isOutOfEffort ||= spentEffort > maxEffort;
     if (isOutOfEffort) return;
     const ordered = mostPromisingFirst(allowed, obstacle.lacks, (task) =>
       search.damageOf([...chosen, task]),
     );
-    const leastOf = lowerBounds(obstacle, ordered, { count: chosen.length, roles });
+    const lowerBoundOf = lowerBounds(obstacle, ordered, { count: chosen.length, roleCost });
     for (const { task, damage } of ordered) {
       if (stepsLeft <= 0) break;
-      if (excluded.has(task) || !isBetter(damage) || !isBetter(leastOf(task, damage))) continue;
-      isOutOfEffort ||= spent > allowance;
+      if (excluded.has(task) || !isBetter(damage) || !isBetter(lowerBoundOf(task, damage)))
+        continue;
+      isOutOfEffort ||= spentEffort > maxEffort;
       if (isOutOfEffort) break;
       forecast.toggle(task);
-      descend([...chosen, task], damage[ROLES]);
+      descend([...chosen, task], damage[ROLE_COST]);
       forecast.undo();
       // All sets that contain `task` have been tried. Exclude it and the tasks that are
       // interchangeable with it, because they would give no better result.
@@ -127,8 +134,8 @@ export function searchVictims(search: VictimSearch): SearchResult {
   }
 
   descend([]);
-  effort.left = Math.max(0, effort.left - spent);
-  if (isOutOfEffort) forecast.visits += spent;
+  effort.left = Math.max(0, effort.left - spentEffort);
+  if (isOutOfEffort) forecast.visits += spentEffort;
   if (isOutOfEffort && best === undefined) {
     const { chosen, obstacle } = chooseGreedily(search);
     if (obstacle === undefined) accept(chosen);
@@ -175,7 +182,7 @@ function nextVictim(
   obstacle: AgentObstacle,
   damages: Map<TaskView, Damage>,
 ): TaskView | undefined {
-  const before = chosen.length === 0 ? [] : search.damageOf(chosen);
+  const withoutTask = chosen.length === 0 ? [] : search.damageOf(chosen);
   const options = Array.from(damages, ([task, damage]) => optionOf(task, obstacle.lacks, damage));
   let best: Option | undefined;
   for (const option of options.sort(byPromise)) {
@@ -186,9 +193,9 @@ function nextVictim(
       damages.delete(task);
       continue;
     }
-    const after = search.damageOf([...chosen, task]);
+    const withTask = search.damageOf([...chosen, task]);
     const damage = option.damage.map((known, at) =>
-      at < COUNT ? Math.max(known, (after[at] ?? 0) - (before[at] ?? 0)) : known,
+      at < COUNT ? Math.max(known, (withTask[at] ?? 0) - (withoutTask[at] ?? 0)) : known,
     );
     damages.set(task, damage);
     const judged = { ...option, damage };
@@ -205,9 +212,6 @@ function maySuffice(tasks: readonly TaskView[], { shortage }: AgentObstacle): bo
   return freed >= shortage.amount;
 }
 
-/** The cost of one step of the search. `Forecast.visits` explains the unit. */
-const STEP_VISITS = 50;
-
 /** Whether the task's disruption budget allows evicting it in addition to the `chosen` victims. */
 export function isAllowed(
   { limitOf }: Pick<VictimSearch, 'limitOf'>,
@@ -220,10 +224,7 @@ export function isAllowed(
   );
 }
 
-/**
- * Drops unnecessary victims from `chosen`, and returns the rest. The function tries to drop the
- * most damaging victim first.
- */
+/** Returns `chosen` without the victims that are not needed. It tries the most damaging first. */
 function withoutNeedless(search: VictimSearch, chosen: readonly TaskView[]): readonly TaskView[] {
   const { forecast } = search;
   const spared = new Set<TaskView>();
@@ -238,17 +239,6 @@ function withoutNeedless(search: VictimSearch, chosen: readonly TaskView[]): rea
 }
 
 /**
- * A `Damage` is a list of criteria, the most important first. This is the index of the number of
- * victims. The criteria before it count what is worse to lose, such as production or essential tasks.
- */
-export const COUNT = 9;
-/**
- * The index in a `Damage` that favors victims from roles with a high share. See
- * `VictimOrder.placeOf`.
- */
-const ROLES = 10;
-
-/**
  * Returns a function that gives the least possible damage if a given task is the next victim. The
  * search skips the task unless this lower bound beats the best result so far. One victim may not
  * free enough of a missing resource. The bound then also counts the fewest further victims that
@@ -257,7 +247,7 @@ const ROLES = 10;
 function lowerBounds(
   { shortage }: AgentObstacle,
   options: readonly Option[],
-  chosen: { readonly count: number; readonly roles: number },
+  chosen: { readonly count: number; readonly roleCost: number },
 ): (task: TaskView, damage: Damage) => Damage {
   // The estimate below assumes that each victim adds 1 to `damage[COUNT]`. That is false if a
   // victim takes its gang below the minimum size, because all members then count as victims.
@@ -265,14 +255,15 @@ function lowerBounds(
   if (shortage === undefined || !isAdditive) return (_task, damage) => damage;
   const { name, amount } = shortage;
   const largest = Math.max(...options.map(({ task }) => amountOf(task.resources, name)));
-  const leastRolesPerVictim =
-    Math.min(...options.map(({ damage }) => damage[ROLES] ?? 0)) - chosen.roles;
+  const leastCostPerVictim =
+    Math.min(...options.map(({ damage }) => damage[ROLE_COST] ?? 0)) - chosen.roleCost;
   return (task, damage) => {
     const further = Math.ceil((amount - amountOf(task.resources, name)) / largest);
     if (further <= 0) return damage;
-    const roles = (damage[ROLES] ?? 0) + further * leastRolesPerVictim;
+    const roleCost = (damage[ROLE_COST] ?? 0) + further * leastCostPerVictim;
     // The remaining criteria are unknown, so the bound assumes the best.
-    return [...damage.slice(0, COUNT), chosen.count + 1 + further, roles, Number.NEGATIVE_INFINITY];
+    const count = chosen.count + 1 + further;
+    return [...damage.slice(0, COUNT), count, roleCost, Number.NEGATIVE_INFINITY];
   };
 }
 

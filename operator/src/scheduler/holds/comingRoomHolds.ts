@@ -18,12 +18,12 @@ export class ComingRoomHolds implements HoldSource {
     this.#clock = clock;
   }
 
-  /** Adds a hold. The hold expires `HOLD_MS` after `noteFree` is first called for its instance. */
+  /** The hold does not expire until `noteFree` is called for its instance. */
   add(request: HoldRequest): void {
     this.#entries.set(holdKey(request), { request, untilMs: Number.POSITIVE_INFINITY });
   }
 
-  /** Records that the held room is now free. The hold then expires within `HOLD_MS`. */
+  /** Starts the hold's time limit. A framework gets the time to answer an offer as well. */
   noteFree(target: HoldTarget): void {
     const entry = this.#entries.get(holdKey(target));
     const forMs = HOLD_MS + (target.framework === undefined ? 0 : ANSWER_WAIT_MS);

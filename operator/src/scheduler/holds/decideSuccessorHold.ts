@@ -4,7 +4,7 @@
  * 2. A *partial* hold, on no more than the old task's room. The successor must find the rest.
  * 3. No room.
  *
- * Without a whole hold, the successor may still get a *promise*: quota that is set aside for it.
+ * Without a whole hold, the successor may still get a promise of quota.
  * Example: an update replaces a task of 2 CPUs by one of 3, and must preempt for the third. The
  * successor has a partial hold of 2 CPUs meanwhile.
  */
@@ -42,18 +42,23 @@ export function decideSuccessorHold(replacement: Replacement, facts: SuccessorFa
   const { role, tier, priority = 0 } = facts.workload ?? old;
   const target = { purpose: PURPOSES.successor, agent: successor.agent, role, tier, jobKey };
   const task = { instance: old.instance, resources, revocable, ...evictedPodOf(replacement) };
+  // The hold waits for the end of the old task, as a preemption waits for its victims.
   const victims = facts.live ? [facts.live] : [];
   const whole = { ...target, ...task, ...quotaFrom(replacement, target, facts), victims };
+
+  // `isCrowded` keeps the last answer that an open agent has given.
   let isCrowded = replacement.lastCheck?.isCrowded ?? false;
-  const request = requestOf(whole, replacement, facts, (each) => {
-    const room = replacement.hasLeftRoom ? undefined : facts.roomFor(each);
-    isCrowded = room?.isCrowded ?? isCrowded;
+  const checkRoom = (candidate: HoldRequest): boolean => {
+    const room = replacement.hasLeftRoom ? undefined : facts.roomFor(candidate);
+    if (room) isCrowded = room.isCrowded;
     return room?.fits === true;
-  });
+  };
+  const request = bestRequest(whole, replacement, facts, checkRoom);
+
   const isRoomless = request === undefined;
   const needsPromise = !facts.isVictim && (isRoomless || !isWhole(request));
-  const checked = { ...replacement, lastCheck: { isRoomless, isCrowded } };
-  const promise = needsPromise ? promiseOf(checked, { ...whole, priority }) : undefined;
+  const afterCheck = { ...replacement, lastCheck: { isRoomless, isCrowded } };
+  const promise = needsPromise ? promiseOf(afterCheck, { ...whole, priority }) : undefined;
   const check = { isRoomless, isCrowded, promise };
   const holdsNothing = isRoomless || (isEmpty(request.resources) && isEmpty(revocable));
   return { kind: 'roomChecked', request, check, isEmpty: !facts.live && holdsNothing } as const;
@@ -66,42 +71,39 @@ export function decideSuccessorHold(replacement: Replacement, facts: SuccessorFa
 export const evictedPodOf = ({ old, cause }: Replacement): Pick<Hold, 'movedPod'> =>
   CAUSES[cause].isEvicted || old.stored ? { movedPod: old.pod.metadata.uid ?? '' } : {};
 
-/**
- * Requests a whole hold if possible, and otherwise a partial hold on the old task's room. A hold
- * without room would only waste quota.
- */
-function requestOf(
+/** Returns a whole hold if possible, or else a partial one, or else undefined. */
+function bestRequest(
   whole: Whole,
   replacement: Replacement,
   facts: SuccessorFacts,
-  hasRoom: (request: HoldRequest) => boolean,
+  checkRoom: (request: HoldRequest) => boolean,
 ): HoldRequest | undefined {
   const { old, successor, cause, state } = replacement;
-  const isLarger = !fits(whole.resources, max(successor.resources, old.resources));
-  // A guest's successor gets only a partial hold if it changes role or tier, because no update has
-  // checked the quota for that change.
   const isGuest = old.pod.guest !== undefined;
+  // A whole hold needs an update that has checked the quota. That check does not cover a successor
+  // that has grown since, one that needs victims, or a guest that changes its role or tier.
+  const hasGrown = !fits(whole.resources, max(successor.resources, old.resources));
   const hasOtherRank = isGuest && (whole.role !== old.role || whole.tier !== old.tier);
-  const isPartial = hasOtherRank || (isGuest && state.kind === 'unusable');
-  // An update checks the quota before it stops the old task. That check does not cover a
-  // successor that has grown since then. It also assumes that all victims have ended, so it does
-  // not cover a successor that needs victims.
-  if (!isPartial && !isLarger && !successor.needsVictims && hasRoom(whole)) {
+  const isQuotaChecked = !hasGrown && !successor.needsVictims && !hasOtherRank;
+  const isUnusableForGuest = isGuest && state.kind === 'unusable';
+  if (isQuotaChecked && !isUnusableForGuest && checkRoom(whole)) {
     // If the old task is slow to stop, hold only its own room. If it is stuck, hold nothing.
-    if (!isPast('extraRoom', replacement, facts)) return whole;
+    const isSlowToStop = isPast('extraRoom', replacement, facts);
+    if (!isSlowToStop) return whole;
     if (isPast('stuck', replacement, facts)) return undefined;
   }
+
   // `presumed`: a new leader has only guessed that the old task existed.
-  const isGuess = cause === 'presumed' && !isLarger && !replacement.isForRollout;
+  const isGuess = cause === 'presumed' && !hasGrown && !replacement.isForRollout;
   if (whole.tier === 'revocable' || isGuess) return undefined;
   const resources = min(whole.resources, old.resources);
   // The successor may start in a `predecessor` hold. `keptRoom` only keeps others out.
-  const terms =
-    hasOtherRank || (isGuest && !keepsQuota(replacement, facts))
-      ? { purpose: PURPOSES.keptRoom, role: old.role, tier: old.tier }
-      : { purpose: PURPOSES.predecessor };
+  const losesQuota = hasOtherRank || (isGuest && !keepsQuota(replacement, facts));
+  const terms = losesQuota
+    ? { purpose: PURPOSES.keptRoom, role: old.role, tier: old.tier }
+    : { purpose: PURPOSES.predecessor };
   const part = { ...whole, ...terms, agent: old.agent, resources };
-  if (hasRoom(part)) return part;
+  if (checkRoom(part)) return part;
   if (facts.live || isGuest || CAUSES[cause].isEvicted) return undefined;
   // There is no room to hold, so request an empty hold. With this hold, the successor may preempt
   // on another agent without waiting for the reclaim delay again.
@@ -112,11 +114,11 @@ function requestOf(
 const isUpdate = ({ old, cause, isForRollout = false }: Replacement, facts: SuccessorFacts) =>
   old.pod.guest ? facts.hasOtherRevision || isForRollout : !CAUSES[cause].isEvicted;
 
-/** Above a limit, a task passes its quota on only in an update. */
+/** Whether the old task's quota is still there for its successor. Above a limit, only in an update. */
 const keepsQuota = (replacement: Replacement, facts: SuccessorFacts): boolean =>
   !replacement.hasLapsed && (!replacement.wasOverCommitted || isUpdate(replacement, facts));
 
-/** Returns what a successor of this rank takes over from its old task. */
+/** Returns the quota that the successor `replaces`, and the charge it `inherits` once the task has ended. */
 function quotaFrom(
   replacement: Replacement,
   rank: Pick<PromisedStart, 'role' | 'tier'>,
@@ -143,16 +145,16 @@ function promiseOf(
   whole: Whole & Pick<PromisedStart, 'priority'>,
 ): PromisedStart | undefined {
   const { old, successor, heir, cause, state, lastCheck } = replacement;
-  // `heir` is set if Mezzo has evicted the guest for its own rollout.
+  const isEvictedForRollout = heir !== undefined;
   const isPlanned = old.pod.guest
-    ? heir !== undefined && state.kind !== 'unusable'
+    ? isEvictedForRollout && state.kind !== 'unusable'
     : cause !== 'failure';
   const hasOldRank = whole.role === old.role && whole.tier === old.tier;
   const keepsOnlyQuota = lastCheck?.isRoomless && hasOldRank && mayKeepOnlyQuota(replacement);
   if (!(isPlanned || keepsOnlyQuota) || whole.victims.some(({ pod }) => isLostWithNode(pod)))
     return undefined;
   const checked = successor.needsVictims ? old : successor;
-  const resources = heir === undefined ? min(whole.resources, checked.resources) : whole.resources;
+  const resources = isEvictedForRollout ? whole.resources : min(whole.resources, checked.resources);
   const { jobKey, role, tier, priority, revocable, instance, agent } = whole;
   const replaces = whole.victims.map(taskAllocation);
   return { jobKey, role, tier, priority, resources, revocable, instance, agent, replaces };

@@ -37,15 +37,14 @@ import { countedValues, type Subject } from './obstacleTable.ts';
  * Example: production services use 7 of the 8 CPUs of each agent. A task of another role that needs 2
  * CPUs can neither evict them nor wait for their end.
  *
- * A `TaskKind` is the running tasks with one role, tier and priority. The `Subject` is the waiting
- * task.
+ * A `TaskKind` is the running tasks with one role, tier and priority. The `Subject` is the waiting task.
  */
 export class FixedTasks {
   readonly #index: TaskIndex;
   readonly #endsByItself: (task: TaskView) => boolean;
   readonly #roomBesideAll = this.#roomBeside(() => true);
   readonly #roomBesideProduction = this.#roomBeside(({ rank }) => rank.tier === 'production');
-  readonly #fixedUseOf = memoize(({ tasks }: TaskKind) =>
+  readonly #lastingUseOf = memoize(({ tasks }: TaskKind) =>
     sumOf([...tasks].filter((task) => !this.#endsByItself(task)).map(({ resources }) => resources)),
   );
 
@@ -58,8 +57,9 @@ export class FixedTasks {
   fillLimit(subject: Subject): boolean {
     const { group, simulation } = subject;
     const role = quotaVeto(simulation.quota, group, LIMIT_CHECKS)?.limitOf;
-    // A task in a reservation needs no quota.
-    if (role === undefined || simulation.hosts.length > 0) return false;
+    // The simulation has only the agents with reservations, in which the task may need no quota.
+    const hasReservations = simulation.hosts.length > 0;
+    if (role === undefined || hasReservations) return false;
     const withSpare = this.#kindsWithSpare(group);
     const mayStop = (rank: Rank): boolean =>
       ruleFor(group, rank) !== undefined ||
@@ -67,9 +67,10 @@ export class FixedTasks {
     const fixed = this.#kindsIn(role).filter(
       (kind) => !mayStop(kind.rank) && !withSpare.includes(kind),
     );
+    // Check the limit again, as if only the fixed tasks ran.
     let use: QuotaUse = { roles: simulation.quota?.roles ?? [], consumed: new Map(), kept: [] };
     for (const [tier, kinds] of Map.groupBy(fixed, ({ chargedTier }) => chargedTier)) {
-      const resources = sumOf(kinds.map(this.#fixedUseOf));
+      const resources = sumOf(kinds.map(this.#lastingUseOf));
       use = withTask(use, { role, tier, resources, revocable: {}, jobUid: undefined }, 1);
     }
     return quotaVeto(use, group, LIMIT_CHECKS) !== undefined;
@@ -78,31 +79,36 @@ export class FixedTasks {
   /** True if fixed tasks leave too little of each agent that the task may use. */
   fillAgents(subject: Subject, search: AgentSearch): boolean {
     const { group, context, changes } = subject;
+    // The most room that the task could get on an agent: first without its own role's victims, then with.
     const stopsLower = mayStopLowerTiers(subject);
-    const roomOf = stopsLower ? this.#roomBesideProduction : this.#roomBesideAll;
+    const baseRoomOn = stopsLower ? this.#roomBesideProduction : this.#roomBesideAll;
     const withSpare = this.#kindsWithSpare(group);
     const mayStopInOwnRole = (kind: TaskKind): boolean =>
       ruleFor(group, kind.rank) === EVICTION_RULES.higherPriority || withSpare.includes(kind);
     const hasVictimsInOwnRole = this.#kindsIn(group.role).some(mayStopInOwnRole);
-    const roomOn = (here: WithStock) =>
+    const mostRoomOn = (here: WithStock) =>
       hasVictimsInOwnRole
-        ? add(roomOf(here), this.#sumOn(here.stock, mayStopInOwnRole))
-        : roomOf(here);
+        ? add(baseRoomOn(here), this.#lastingUseOn(here.stock, mayStopInOwnRole))
+        : baseRoomOn(here);
+
     // The job's own tasks stay, and count for its constraints of the form "at most N per value".
     const own = this.#index.tasksOfJob(group.jobUid).filter(({ deleting }) => !deleting);
     const values = countedValues(context, own);
     const counts = Map.groupBy(values, (value) => value);
     const countOf = (name: string, value: string) => counts.get(`${name}=${value}`)?.length ?? 0;
-    return !search.finds({
+
+    const hasPossibleAgent = search.finds({
       log: changes.tasks,
       passes: (here) =>
         fits(group.resources, totalFor(here.agent, group.role)) &&
-        fits(group.resources, roomOn(here)) &&
+        fits(group.resources, mostRoomOn(here)) &&
         !brokenConstraint(group.constraints, here.agent.attributes, countOf) &&
         fitsWhenEmpty(here.agent, context),
+      // These two only save work: agents that failed are tested again if they or the stamp change.
       stamp: () => `${stopsLower} ${withSpare.length} ${values.join()}`,
-      bound: hasVictimsInOwnRole ? undefined : { needed: group.resources, roomOf },
+      bound: hasVictimsInOwnRole ? undefined : { needed: group.resources, roomOf: baseRoomOn },
     });
+    return !hasPossibleAgent;
   }
 
   /**
@@ -123,17 +129,17 @@ export class FixedTasks {
     return kindsByBranch(this.#index.kinds()).get(role) ?? [];
   }
 
-  /**
-   * Returns a function for the room that an agent would have if it ran only the fixed tasks of these
-   * kinds.
-   */
+  /** Returns a function for the room of an agent beside those of its tasks that are fixed. */
   #roomBeside(isFixed: (kind: TaskKind) => boolean): (here: WithStock) => Resources {
     return memoize(({ agent, stock }) =>
-      subtract(add(agent.total, resourcesOf(agent.withheld ?? [])), this.#sumOn(stock, isFixed)),
+      subtract(
+        add(agent.total, resourcesOf(agent.withheld ?? [])),
+        this.#lastingUseOn(stock, isFixed),
+      ),
     );
   }
 
-  #sumOn({ entries }: Stock, counts: (kind: TaskKind) => boolean): Resources {
+  #lastingUseOn({ entries }: Stock, counts: (kind: TaskKind) => boolean): Resources {
     const staying = entries.filter(({ kind, task }) => counts(kind) && !this.#endsByItself(task));
     return sumOf(staying.map(({ running }) => running.resources));
   }

@@ -102,7 +102,6 @@ async function addStep(tools: Tools, facts: RoundFacts, record: Preemption): Pro
   const offer = workload.framework?.outcomeOf(record.instance);
   if (offer?.kind === 'launching') return;
   const placedOn = offer?.kind === 'placed' ? offer.agent : agentOf(world, workload, record);
-  // Such a record moves tasks to other agents instead of evicting them for good.
   if (stored.moves) {
     const next = await stepMove(tools, workload, stored, placedOn);
     // To store an unchanged record could undo a step that a pass has taken meanwhile.

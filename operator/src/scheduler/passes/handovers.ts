@@ -82,7 +82,7 @@ export class Handovers {
    * that of other tasks that leave its agent. Assumes: the holder is already in the forecast.
    */
   add(holder: Placed, victims: readonly TaskView[]): void {
-    const { agent, allocation, group } = holder;
+    const { agent, allocation } = holder;
     const forecast = this.#forecast;
     const handover: Handover = { holder, parts: [], uncovered: roomOf(allocation) };
     for (const victim of victims) {
@@ -92,20 +92,26 @@ export class Handovers {
       forecast.handedOver.set(victim, part);
     }
     const leaving = this.#use === undefined ? [] : forecast.leavingFrom(agent.id);
-    if (leaving.length > 0) {
-      // The forecast counts the room of leaving tasks as free, and the holder's as used. So if less
-      // is free there than the leaving tasks still offer, the holder is using the difference.
-      const rooms = leaving.map((task) => this.#usableBy(holder, task));
-      const offered = sumOf(rooms.flatMap(({ reserved, shared }) => [reserved, shared]));
-      let lacking = subtract(offered, forecast.hostFor(agent, group).resources);
-      for (const task of leaving) {
-        const isKeptForOwnHolder = this.#victims.has(task) && !forecast.handedOver.has(task);
-        if (isEmpty(lacking) || isKeptForOwnHolder) continue;
-        const part = this.#takeOver(handover, task, lacking);
-        lacking = subtract(lacking, part.resources);
-      }
-    }
+    if (leaving.length > 0) this.#takeOverFromOthers(handover, leaving);
     this.#uncharged.push(handover);
+  }
+
+  /**
+   * The forecast counts the room of leaving tasks as free, and the holder's as used. So if tasks with
+   * 4 CPUs leave and only 1 CPU is free in the forecast, the holder takes 3 CPUs from them.
+   */
+  #takeOverFromOthers(handover: Handover, leaving: readonly TaskView[]): void {
+    const { holder } = handover;
+    const forecast = this.#forecast;
+    const rooms = leaving.map((task) => this.#usableBy(holder, task));
+    const leavingRoom = sumOf(rooms.flatMap(({ reserved, shared }) => [reserved, shared]));
+    let toTake = subtract(leavingRoom, forecast.hostFor(holder.agent, holder.group).resources);
+    for (const task of leaving) {
+      const isKeptForOwnHolder = this.#victims.has(task) && !forecast.handedOver.has(task);
+      if (isEmpty(toTake) || isKeptForOwnHolder) continue;
+      const part = this.#takeOver(handover, task, toTake);
+      toTake = subtract(toTake, part.resources);
+    }
   }
 
   /**
@@ -115,7 +121,8 @@ export class Handovers {
   allows(group: TaskGroup, agent: AllocatorAgent, { yieldsTo }: HoldPurpose): boolean {
     const request = { ...group, agent };
     const veto = quotaVeto(this.#forecast.quotaNow, request);
-    if (veto?.code !== 'HeldForGuarantee' || veto.limitOf !== undefined) return false;
+    const lacksOnlyFreeRoom = veto?.code === 'HeldForGuarantee' && veto.limitOf === undefined;
+    if (!lacksOnlyFreeRoom) return false;
     // Such a hold keeps its room even against a guarantee, so the guarantee gains nothing if the task waits.
     if (yieldsTo === 'nothing') return true;
     for (const handover of this.#uncharged.splice(0)) this.#charge(handover);

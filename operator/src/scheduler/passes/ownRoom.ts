@@ -58,16 +58,17 @@ export function findTakenRoom(
 ): readonly number[] {
   const { forecast } = state;
   if (due.every(({ plan }) => plan.victims.length === 0)) return [];
-  return unserved.flatMap((task) => {
+  const losers: number[] = [];
+  for (const task of unserved) {
     const room = roomOf(state, task);
-    if (room === undefined) return [];
+    if (room === undefined) continue;
     const { group, agent } = room;
     const host = forecast.hostFor(agent, group);
     const isOverLimit = quotaVeto(forecast.quota, requestOn(host, group))?.limitOf !== undefined;
-    if (isOverLimit || !fits(group.resources, host.resources)) return task.instance;
-    forecast.place(group, agent, room);
-    return [];
-  });
+    if (isOverLimit || !fits(group.resources, host.resources)) losers.push(task.instance);
+    else forecast.place(group, agent, room);
+  }
+  return losers;
 }
 
 /** Ends the holds that `findTakenRoom` has found, if a preemption of `due` was stored. */

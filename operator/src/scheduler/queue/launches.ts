@@ -32,9 +32,8 @@ interface Launch {
  * and an urgent task would wait behind all of them.
  */
 const MAX_IN_FLIGHT = 500;
-/** The scheduler tries all tasks again when only this many launches are still in flight. */
 const RESUME_AT = MAX_IN_FLIGHT / 2;
-/** The longest wait for `RESUME_AT`, because the launches of one namespace may be slow. */
+/** The longest pause. A namespace without progress for as long counts as stalled. */
 export const MAX_WAIT_MS = 2_000;
 
 const MAX_NAMESPACES = 1_000;
@@ -51,6 +50,9 @@ interface NamespaceLaunches {
  * Tracks the launches in flight. A launch is *in flight* from the moment its task is placed
  * until its Pod is in the cache or the launch has failed.
  *
+ * At `MAX_IN_FLIGHT`, launches *pause* until only `RESUME_AT` are left, or `MAX_WAIT_MS` has passed.
+ * A group that outranks the one which began the pause takes each free launch at once.
+ *
  * A namespace is *stalled* if it has `CONCURRENT_CREATIONS` launches, and none has succeeded for
  * `MAX_WAIT_MS`, as when its admission webhook hangs. Its launches then hold up no other namespace.
  * Healthy namespaces share one limit, because a limit for each would override the order of turns.
@@ -63,9 +65,9 @@ export class Launches {
   readonly #byNamespace = new Map<string, NamespaceLaunches>();
   /** The namespaces in which the API server has refused a Pod because it sets `nodeName`. */
   readonly #refusingNodeNames: ExpiringCache<true>;
-  /** The group of the task that reached `MAX_IN_FLIGHT`. It is unset again at `RESUME_AT`. */
-  #cutOff: TaskGroup | undefined;
-  #fullAtMs = 0;
+  /** The group whose launch began the pause. Unset once the launches have fallen to `RESUME_AT`. */
+  #pausedBy: TaskGroup | undefined;
+  #lastFullMs = 0;
 
   constructor(options: LaunchOptions) {
     this.#options = options;
@@ -80,25 +82,23 @@ export class Launches {
     return Math.max(0, free);
   }
 
-  /** Returns those of the `lines`, each the pending tasks of one group, that may launch a task now. */
+  /** Ends the pause if it is over, and returns the lines that may launch a task now. */
   admit<Line extends { readonly group: TaskGroup }>(lines: readonly Line[]): readonly Line[] {
     const { capacity } = this;
     if (capacity === 0) return [];
-    if (MAX_IN_FLIGHT - capacity <= RESUME_AT) this.#cutOff = undefined;
-    const isOverdue = this.#options.clock.monotonicMs() - this.#fullAtMs >= MAX_WAIT_MS;
-    if (isOverdue) return lines.filter(({ group }) => !this.#waitsForStalled(group));
-    return lines.filter(({ group }) => !this.isCutOff(group));
+    const inFlight = MAX_IN_FLIGHT - capacity;
+    if (inFlight <= RESUME_AT) this.#pausedBy = undefined;
+    const wasFullLately = this.#options.clock.monotonicMs() - this.#lastFullMs < MAX_WAIT_MS;
+    if (wasFullLately) return lines.filter(({ group }) => !this.isCutOff(group));
+    return lines.filter(({ group }) => !this.#isHeldBackByStall(group));
   }
 
-  /**
-   * True if the group's tasks must wait for launches to end. A group with a higher rank than
-   * `#cutOff` does not wait for `RESUME_AT`, so it gets the first launch that is free.
-   */
+  /** True if the group's own namespace is stalled, or the pause applies to it. Ignores the pause's age. */
   isCutOff(group: TaskGroup): boolean {
-    const last = this.#cutOff;
-    return (
-      this.#waitsForStalled(group) || (last !== undefined && byTierAndPriority(group, last) >= 0)
-    );
+    if (this.#isHeldBackByStall(group)) return true;
+    if (this.#pausedBy === undefined) return false;
+    const hasHigherRank = byTierAndPriority(group, this.#pausedBy) < 0;
+    return !hasHigherRank;
   }
 
   /** Begins the launch of a placed task, and returns the request for it. */
@@ -109,8 +109,8 @@ export class Launches {
       this.#byNamespace.get(namespace) ?? {};
     this.#byNamespace.set(namespace, { count: count + 1, progressMs });
     if (this.capacity === 0) {
-      this.#cutOff ??= task.group;
-      this.#fullAtMs = this.#options.clock.monotonicMs();
+      this.#pausedBy ??= task.group;
+      this.#lastFullMs = this.#options.clock.monotonicMs();
     }
     return this.#requestFor(task, pod);
   }
@@ -156,7 +156,7 @@ export class Launches {
   }
 
   /** A stalled namespace gets further launches only while few are in flight. */
-  #waitsForStalled({ jobKey }: TaskGroup): boolean {
+  #isHeldBackByStall({ jobKey }: TaskGroup): boolean {
     if (this.#inFlight.size <= RESUME_AT) return false;
     const launches = this.#byNamespace.get(namespaceOf(jobKey));
     return launches !== undefined && this.#isStalled(launches);
@@ -172,23 +172,17 @@ export class Launches {
       subtract(resources, written.resources),
       subtract(revocable, written.revocable),
     );
-    // Pin the task to the chosen agent if the user wrote constraints in the workload.
-    // kube-scheduler may be the one to bind the Pod, and it does not enforce those constraints.
-    // Constraints from volume and device claims need no pinning: kube-scheduler enforces them.
-    // `pinPlaced` has turned the derived rules about pools into node affinity.
+    // kube-scheduler may bind the Pod, and does not know the constraints that the user wrote in the
+    // workload, so these pin the task to its agent. Mezzo's rules for pools and gangs do not.
     const isOnlyHere = constraints.some(
-      (rule) => isWritten(rule) && !(rule.isPoolList ?? rule.isPoolWait ?? rule.ofGang),
+      (rule) => isWritten(rule) && !rule.isPoolList && !rule.isPoolWait && !rule.ofGang,
     );
     const more = isEmpty(added) ? {} : { added };
     return { task: taskId(taskKey(task)), resources, revocable, pod, isOnlyHere, ...more };
   }
 }
 
-/**
- * True if the task's launch is complete. A job's task is launched once its Pod is in the cache. A
- * guest's Pod exists from the start, so a guest is launched once its Pod no longer waits for
- * room.
- */
+/** True once the task's Pod is in the cache. A guest's Pod exists already, and must have stopped waiting. */
 export function isLaunched({ pods }: Pick<World, 'pods'>, task: PendingTask): boolean {
   const pod = pods.get(keysOf(task).pod);
   if (task.gatedUid === undefined) return pod !== undefined;

@@ -20,11 +20,9 @@ import type { Demand } from '../workload.ts';
 
 /** A sleeping line searches all agents this often, in case no event has announced that it can start. */
 const SAFETY_MS = 60_000;
-/**
- * If more than this many agents have changed, a line searches all agents instead of the changed ones.
- * Only a search of all agents counts towards the limit at which a round ends.
- */
+/** If more agents than this have changed, a line searches all agents instead of the changed ones. */
 const MASS_CHANGE = { minAgents: 100, ofAll: 0.1 } as const;
+const ALL_AGENTS = undefined;
 
 /** A *line* is the pending tasks of one task group. They are equal, so they sleep and wake together. */
 export interface Line {
@@ -32,13 +30,10 @@ export interface Line {
   /** The tasks, most urgent first. */
   demands: readonly Demand[];
   readonly needClass: NeedClass;
-  /**
-   * True after a *miss*: a task found no place. False if the line was not tried yet, or has no ready
-   * task.
-   */
+  /** True after a *miss*: the line was tried, and a task found no place. */
   hasMissed?: boolean;
-  /** The agents that have changed since the miss, and had room. If unset, any agent may take a task. */
-  agentsToTry?: Set<AgentId> | undefined;
+  /** The agents that have changed since the miss, and had room. `ALL_AGENTS` asks for a full search. */
+  agentsToTry?: Set<AgentId> | typeof ALL_AGENTS;
   /** The cycle in which the line last searched all agents in vain. */
   searchedInCycle?: number | undefined;
   /** True if an event has asked for a search of all agents since the line was last tried. */
@@ -54,10 +49,7 @@ interface NeedClass {
   /** Equal for the needs of one size. */
   readonly size: string;
   readonly lines: Set<Line>;
-  /**
-   * Set while a quota blocks the lines: the least that quotas allowed at a miss. More than that wakes
-   * them.
-   */
+  /** Set while a quota blocks the lines: the least that it allowed at a miss. More wakes them. */
   allowance?: Miss['allowance'];
   /** When the lines are woken without an event. */
   wakeAtMs?: number;
@@ -83,37 +75,35 @@ export class Lines {
   readonly #byNeed = new Map<string, NeedClass>();
   #roles: ReadonlySet<RolePath> | undefined;
   #holds: LedgerNews['holds'] = new Map();
-  /** The workloads with a hold. Their waiting tasks count for the rules of others on its agent. */
+  /** The keys of the workloads with a hold. */
   readonly #holders = new Set<string>();
 
   /** Replaces the tasks of a workload. A line sleeps on if its group is equal and it has no new task. */
   set(key: string, pending: readonly Demand[]): void {
-    const former = new Set(this.of(key));
+    const obsolete = new Set(this.of(key));
     const identityOf = ({ task, notBeforeMs, templateHash }: Demand): string =>
       `${task.podName} ${task.gatedUid} ${notBeforeMs} ${templateHash}`;
-    const missedLineOf = new Map(
-      [...former].flatMap((line) =>
-        (line.hasMissed ? line.demands : []).map((demand) => [identityOf(demand), line] as const),
-      ),
-    );
-    const lines = Array.from(
-      Map.groupBy(pending, ({ task }) => task.group),
-      ([group, demands]): Line => {
-        demands.sort((left, right) => byUrgency(left.task, right.task));
-        const old = missedLineOf.get(identityOf(demands[0] as Demand));
-        const isSame =
-          old &&
-          equalJson(old.group, group) &&
-          demands.every((each) => missedLineOf.get(identityOf(each)) === old);
-        if (!isSame || !former.has(old)) return this.#add(group, demands);
-        former.delete(old);
-        return Object.assign(old, { group, demands });
-      },
-    );
-    // `former` now has only the lines that go away.
-    if ([...former].some((line) => line.hasMissed) && this.#holders.has(key))
+    const missedLineOf = new Map<string, Line>();
+    for (const line of obsolete)
+      if (line.hasMissed) for (const each of line.demands) missedLineOf.set(identityOf(each), line);
+
+    const lines: Line[] = [];
+    for (const [group, demands] of Map.groupBy(pending, ({ task }) => task.group)) {
+      demands.sort((left, right) => byUrgency(left.task, right.task));
+      const old = missedLineOf.get(identityOf(demands[0] as Demand));
+      const sleepsOn =
+        old !== undefined &&
+        equalJson(old.group, group) &&
+        demands.every((each) => missedLineOf.get(identityOf(each)) === old) &&
+        obsolete.has(old);
+      if (sleepsOn) obsolete.delete(old);
+      lines.push(sleepsOn ? Object.assign(old, { group, demands }) : this.#add(group, demands));
+    }
+
+    // A waiting task with a hold counts for the Pod rules of others, so its end may unblock them.
+    if ([...obsolete].some((line) => line.hasMissed) && this.#holders.has(key))
       this.wake(this.blockedByPods);
-    for (const line of former) this.#remove(line);
+    for (const line of obsolete) this.#remove(line);
     if (lines.length === 0) this.#byWorkload.delete(key);
     else this.#byWorkload.set(key, lines);
   }
@@ -132,22 +122,23 @@ export class Lines {
   }
 
   /**
-   * Returns the awake lines with a ready task. Leaves out a line that has searched all agents in vain
-   * in this cycle, unless an event has woken it since.
+   * Puts the lines without a ready task to sleep, and returns the other awake ones. Leaves out a line
+   * that has searched all agents in vain in this cycle, unless an event has woken it since.
    */
   toTry(cycle: number, isReady: (demand: Demand) => boolean): readonly Line[] {
     for (const line of this.awake) if (!line.demands.some(isReady)) this.#reset(line);
     return [...this.awake].filter(
       ({ agentsToTry, isWoken, searchedInCycle }) =>
-        agentsToTry || isWoken || searchedInCycle !== cycle,
+        agentsToTry !== ALL_AGENTS || isWoken || searchedInCycle !== cycle,
     );
   }
 
   /** Records that all ready tasks of the line were tried. `misses` says why some of them found no place. */
   sleep(line: Line, misses: readonly Miss[], cycle: number): void {
+    const hasSearchedAll = line.agentsToTry === ALL_AGENTS;
     // A search among a few agents says nothing about the obstacles on the others.
-    const staysBlockedByPods = line.agentsToTry !== undefined && this.blockedByPods.has(line);
-    if (misses.length > 0 && line.agentsToTry === undefined) line.searchedInCycle = cycle;
+    const staysBlockedByPods = !hasSearchedAll && this.blockedByPods.has(line);
+    if (misses.length > 0 && hasSearchedAll) line.searchedInCycle = cycle;
     this.#reset(line);
     if (misses.length === 0) return;
     line.hasMissed = true;
@@ -155,26 +146,23 @@ export class Lines {
     for (const { allowance, isRuled, recheck = [] } of misses) {
       if (allowance) noteAllowance(line.needClass, allowance);
       if (isRuled || staysBlockedByPods) this.blockedByPods.add(line);
-      if (recheck === 'all') line.agentsToTry = undefined;
+      if (recheck === 'all') line.agentsToTry = ALL_AGENTS;
       else for (const id of recheck) line.agentsToTry?.add(id);
     }
-    // The line stays awake if a miss has asked to recheck some or all agents.
-    if (line.agentsToTry?.size !== 0) this.awake.add(line);
+    const mustRecheck = line.agentsToTry === ALL_AGENTS || line.agentsToTry.size > 0;
+    if (mustRecheck) this.awake.add(line);
   }
 
   /** Lets the lines search all agents again. */
   wake(lines: Iterable<Line>): void {
     for (const line of lines) {
-      line.agentsToTry = undefined;
+      line.agentsToTry = ALL_AGENTS;
       line.isWoken = true;
       this.awake.add(line);
     }
   }
 
-  /**
-   * Wakes the lines whose holds have changed, whose quota has grown, or that may fit on a `changed`
-   * agent.
-   */
+  /** Wakes the lines whose holds have changed, whose quota has grown, or that may fit on a changed agent. */
   wakeOn({ rooms, changed, holds }: LedgerNews, nowMs: number): void {
     this.#wakeHolders(holds);
     const largest = lazy(() => rooms.largestOn(changed));
@@ -197,7 +185,7 @@ export class Lines {
         needClass.wakeAtMs = nowMs + SAFETY_MS;
         this.wake(lines);
       } else if (mayFit && isMassChange)
-        this.wake([...lines].filter(({ agentsToTry }) => agentsToTry));
+        this.wake([...lines].filter(({ agentsToTry }) => agentsToTry !== ALL_AGENTS));
       else if (mayFit) {
         const agents = entryOf(largeEnoughBySize, needClass.size, () =>
           search().largeEnough(changed),
@@ -214,16 +202,13 @@ export class Lines {
     if (search.isOverQuota) noteAllowance(needClass, search.allowance);
     if (!hasRoom) return;
     for (const line of needClass.lines) {
-      if (line.agentsToTry === undefined) continue;
+      if (line.agentsToTry === ALL_AGENTS) continue;
       for (const agent of changed) line.agentsToTry.add(agent);
       this.awake.add(line);
     }
   }
 
-  /**
-   * Wakes the workloads whose holds have changed. The end of a hold may also satisfy a rule about
-   * other Pods.
-   */
+  /** Wakes the workloads whose holds have changed. A hold's end may also satisfy a rule about other Pods. */
   #wakeHolders(now: LedgerNews['holds']): void {
     this.#holders.clear();
     for (const agent of new Set([...this.#holds.keys(), ...now.keys()])) {
@@ -268,7 +253,7 @@ export class Lines {
     line.hasMissed = false;
     line.isWoken = false;
     line.pool = undefined;
-    line.agentsToTry = undefined;
+    line.agentsToTry = ALL_AGENTS;
     this.awake.delete(line);
     this.blockedByPods.delete(line);
   }
@@ -297,10 +282,7 @@ export function wakeOnRuleChanges({ pods, nodes, namespaces }: World, lines: Lin
   });
 }
 
-/**
- * Whether a placement rule of the group may count the Pod, or the Pod's anti-affinity may count the
- * group.
- */
+/** Whether a rule of the group may count the Pod, or the Pod's anti-affinity may count the group. */
 function mayCountPod(group: TaskGroup, pod: Pod): boolean {
   const own = groupPlacement(group);
   const other = seenPodOf(pod).placement;

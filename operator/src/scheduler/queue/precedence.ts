@@ -32,10 +32,7 @@ export interface PrecedenceSources extends Pick<SchedulerTools, 'world' | 'clock
   /** All workloads, including frameworks. */
   readonly workloads: Pick<Workloads, 'get'>;
   readonly roles: () => readonly RoleSpec[];
-  /**
-   * Returns the share *books*: for each pool, the entitlement of each role and its tasks that run or
-   * are being launched. The caller may change them.
-   */
+  /** Returns books that also count the tasks being launched. The caller may change them. */
   readonly books: () => ShareBooks;
   readonly frameworks: () => readonly Workload[];
   readonly offers: AllocationState['offersAndParts'];

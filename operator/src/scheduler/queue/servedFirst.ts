@@ -14,7 +14,7 @@
  */
 
 import { isEssential } from '../../../../common/model/grade.ts';
-import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
 import { fits } from '../../../../common/model/resources.ts';
@@ -63,7 +63,8 @@ export class ServedFirst {
   has(group: TaskGroup): boolean {
     if (!isCandidate(group)) return false;
     const isFirst = () =>
-      this.#replacesEssential(group) || (this.#isExtraPod(group) && !this.#rolloutAhead(group));
+      this.#replacesEssential(group) ||
+      (this.#isEligibleExtraPod(group) && !this.#rolloutAhead(group));
     return entryOf(this.#isFirstByGroup, group, isFirst);
   }
 
@@ -80,28 +81,29 @@ export class ServedFirst {
       return `a new Pod was reclaimed before it became ready, so this one waits for its role's turn${advice('correct the template')}`;
     if (!this.#fitsOldPod(group))
       return `the new Pod is larger than an old one, so it waits for its role's turn${advice('let an old Pod stop first (maxUnavailable of a Deployment)')}`;
-    const ahead = this.#isExtraPod(group) && this.#rolloutAhead(group);
+    const ahead = this.#isEligibleExtraPod(group) && this.#rolloutAhead(group);
     if (!ahead) return undefined;
     return `it gets capacity that comes free after the rollout of ${ahead.titleOf?.(0) ?? ahead.key} has had its extra Pod${advice()}`;
   }
 
   /**
-   * Whether the group's next task replaces an evicted one, and is essential. `lackedBy` counts the
-   * essential tasks that the service lacks.
+   * Whether the group's next task replaces one that was preempted or drained, and is essential: its
+   * service lacks essential tasks, or its own Pod is essential.
    */
   #replacesEssential(group: TaskGroup): boolean {
     const { world, workloads, isDrained, lackedBy } = this.#sources;
-    const isEssentialByItself = ({ podName: name }: PendingTask): boolean => {
-      const pod = world.pods.get({ namespace: parseJobKey(group.jobKey).namespace, name });
-      return pod !== undefined && isEssential(stakeOf(taskViewOf(pod)).grade);
-    };
     const { pending = [] } = workloads.get(group.jobKey) ?? {};
+    // `pending` and `lackedBy` still count the tasks that were placed in this round.
     const placed = this.#countPlaced(serviceOf(group));
-    const next = this.isPreempted(group)
+    const replacement = this.isPreempted(group)
       ? pending[0]
-      : pending.filter(({ task }) => isDrained?.(task))[placed];
-    if (next === undefined) return false;
-    return (lackedBy?.(group) ?? 0) > placed || isEssentialByItself(next.task);
+      : pending.filter(({ task }) => isDrained?.(task)).at(placed);
+    if (replacement === undefined) return false;
+    const lacksEssentials = (lackedBy?.(group) ?? 0) > placed;
+    if (lacksEssentials) return true;
+    const { namespace } = parseJobKey(group.jobKey);
+    const pod = world.pods.get({ namespace, name: replacement.task.podName });
+    return pod !== undefined && isEssential(stakeOf(taskViewOf(pod)).grade);
   }
 
   /** Whether a higher tier has evicted more of the service's tasks than have started since. */
@@ -120,11 +122,8 @@ export class ServedFirst {
     });
   }
 
-  /**
-   * Whether the next task counts as an extra Pod. One that is larger than the old Pods does not, or a
-   * rollout would be a way to grow.
-   */
-  #isExtraPod(group: TaskGroup): boolean {
+  /** Whether an extra Pod may go first. A larger one may not, or a rollout would be a way to grow. */
+  #isEligibleExtraPod(group: TaskGroup): boolean {
     if (!this.isSurge(group) || this.#isStuck(group)) return false;
     return this.#fitsOldPod(group) && this.#minRunMsIn(group.role) > 0;
   }
@@ -140,40 +139,40 @@ export class ServedFirst {
     return live.some(({ resources }) => fits(group.resources, resources));
   }
 
-  /** Whether the group's next task would be the one that a rollout starts beyond its replicas. */
+  /** Whether the group's next task would be the extra Pod of a rollout. */
   isSurge(group: TaskGroup): boolean {
     const { world, workloads, rollingOut } = this.#sources;
     if (!rollingOut.has(group.jobKey) || group.isOutdated) return false;
     const live = liveTasksOf(world, serviceOf(group) as string);
-    const size = workloads.get(group.jobKey)?.rolloutSize?.();
-    return live.length + this.#countStarting(serviceOf(group)) + 1 === size;
+    const sizeWithExtraPod = workloads.get(group.jobKey)?.rolloutSize?.();
+    return live.length + this.#countStarting(serviceOf(group)) + 1 === sizeWithExtraPod;
   }
 
-  /**
-   * Returns another rollout of the role whose extra Pod is young, is starting, or accumulates room.
-   */
+  /** Returns another rollout of the role whose extra Pod is young, is starting, or accumulates room. */
   #rolloutAhead(group: TaskGroup): Workload | undefined {
     const { world, workloads, rollingOut, nowMs } = this.#sources;
     const youngFromMs = nowMs - this.#minRunMsIn(group.role);
-    const hasExtraPod = ({ key, uid, records, rolloutSize }: Workload): boolean => {
+    const isAhead = ({ key, uid, records, rolloutSize }: Workload): boolean => {
       const [pod] = world.pods.byIndex('podSet', key);
       const service = (pod && serviceOfGuest(pod)) ?? uid;
       if (service === serviceOf(group)) return false;
       const live = liveTasksOf(world, service);
       const starting = this.#countStarting(service);
-      if (live.length + starting !== rolloutSize?.()) return records.gathering !== undefined;
+      const hasExtraPod = live.length + starting === rolloutSize?.();
+      const isAccumulating = records.gathering !== undefined;
+      if (!hasExtraPod) return isAccumulating;
       return starting > 0 || live.some(({ createdAtMs }) => createdAtMs > youngFromMs);
     };
     for (const key of rollingOut) {
       const other = workloads.get(key);
-      if (other?.role === group.role && other.tier === group.tier && hasExtraPod(other))
-        return other;
+      if (other?.role === group.role && other.tier === group.tier && isAhead(other)) return other;
     }
     return undefined;
   }
 
   /** Returns how long a new Pod of the role is safe from every fair share. */
   #minRunMsIn(role: string): number {
+    // The parent `undefined` is the top of the role tree.
     const times = [...pathAndAncestors(role).slice(1), undefined]
       .map((parent) => sharingAt(this.#sources.roles, parent))
       .flatMap(({ reclaim, minRunMs }) => (reclaim === 'FairShare' ? minRunMs : []));

@@ -1,7 +1,6 @@
 /**
- * A *move* takes running tasks to other agents, to make room for a waiting workload. It is stored in
- * that workload's `status.preemptions`, with the rule `Move`. Its tasks are in `moves`, and `victims`
- * is empty, so that an older release of Mezzo, which knows no moves, evicts none of them.
+ * A move is stored in the waiting workload's `status.preemptions`, with the rule `Move`. Its tasks are
+ * in `moves`. `victims` is empty, so that an older release, which knows no moves, evicts none of them.
  */
 import type { World } from '../../runtime/world.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';

@@ -58,11 +58,11 @@ export function decideRevocation(
 ): Revocation | undefined {
   const borrowing = tasks.filter(({ task }) => task.tier === 'revocable' && !task.terminal);
   const staying = borrowing.filter(({ task }) => !task.deleting);
-  const waits = need.kind !== 'memory' && staying.length < borrowing.length;
-  if (staying.length === 0 || waits) return undefined;
+  const awaitsExit = need.kind !== 'memory' && staying.length < borrowing.length;
+  if (staying.length === 0 || awaitsExit) return undefined;
   const usedOf = (borrower: BorrowingTask): number =>
     need.kind === 'memory' ? borrower.usedBytes : borrower.usedMillis;
-  const blameOf = (borrower: BorrowingTask): number =>
+  const precedenceOf = (borrower: BorrowingTask): number =>
     need.kind === 'memory' ? blameForMemory(borrower) : Number(borrower.isChosen === true);
   const minMillis = Math.min(
     NOTICEABLE_MILLIS,
@@ -73,7 +73,7 @@ export function decideRevocation(
   );
   const victims = candidates.toSorted(
     (a, b) =>
-      blameOf(b) - blameOf(a) ||
+      precedenceOf(b) - precedenceOf(a) ||
       a.task.priority - b.task.priority ||
       Number(a.isEssential) - Number(b.isEssential) ||
       usedOf(b) - usedOf(a) ||

@@ -9,9 +9,8 @@ import { contextAlone, fitsWhenEmpty, roomWhenEmpty } from '../../placement/room
 import { requirementsOf } from '../queuesOf.ts';
 
 /**
- * Maximum number of agents that `RunnableCounts.of` examines per second. Beyond this limit, the
- * method returns the group's cached count, even if that count is outdated. If no cached count is
- * usable, the method assumes that all tasks of the group can run.
+ * The most agents that `RunnableCounts.of` examines per second. Beyond that, it returns an outdated
+ * count, or else assumes that all tasks can run.
  */
 const MAX_VISITS = 100_000;
 const MAX_ENTRIES = 20_000;
@@ -51,8 +50,8 @@ export class RunnableCounts {
     const agents = this.#agents;
     const key = requirementsOf(group);
     const known = this.#entries.get(key);
-    const isSufficient =
-      known !== undefined && (known.count < known.countedUpTo || known.countedUpTo >= wanted);
+    const isComplete = known !== undefined && known.count < known.countedUpTo;
+    const isSufficient = known !== undefined && (isComplete || known.countedUpTo >= wanted);
     const second = Math.floor(this.#clock.monotonicMs() / 1000);
     if (this.#budget.second !== second) this.#budget = { second, visits: 0 };
     const isOverBudget = this.#budget.visits > MAX_VISITS;

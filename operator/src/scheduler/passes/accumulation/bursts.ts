@@ -1,7 +1,6 @@
 /**
  * A gang of 48 GPUs could never keep running in a role whose fair share is 32. So a role that has
- * lately used little gets a *burst*: a limited time in which one workload may exceed the share. The
- * workload first accumulates room as other tasks end, and then runs. A burst evicts nothing.
+ * lately used little gets a burst, in which one workload accumulates room and runs. It evicts nothing.
  *
  * - A burst *holds against* the roles that were *ahead*, which had lately used more. They cannot
  *   reclaim its room. Any other role can, and that ends the burst.
@@ -70,7 +69,7 @@ interface Memory {
    * The branch whose share the burst exceeds. It is remembered, because evicted work has no demand
    * for a moment, and then seems to exceed no share.
    */
-  path?: string | undefined;
+  branch?: string | undefined;
   /** The last waiting group that has planned to evict the burst's tasks. */
   evictor?: TaskGroup | undefined;
   /**
@@ -92,6 +91,18 @@ interface Grant {
   readonly after?: Workload;
 }
 
+type Verdict =
+  /** The group needs no burst in the pool, or has one already. */
+  | { readonly kind: 'unneeded' }
+  | { readonly kind: 'refused'; readonly why: string }
+  | ({ readonly kind: 'granted' } & Grant);
+
+const UNNEEDED: Verdict = { kind: 'unneeded' };
+const refused = (why: string): Verdict => ({ kind: 'refused', why });
+
+/** Returns the highest branch whose share the work exceeds, if any. */
+const exceededBranchOf = (facts: BurstFacts) => excessesOf(facts).at(-1)?.path;
+
 /** A possible burst. Its `endOf` knows only the ends of tasks for which the burst may wait. */
 export interface BurstOffer extends Outlook {
   /** True if it would take over the room of another burst of its role. */
@@ -107,7 +118,7 @@ export class Bursts {
   /** By the uid of the workload. */
   readonly #memories = new BoundedMap<string, Memory>(MAX_REMEMBERED);
   /** The roles, with their weights, for which running work was last judged. */
-  #roles: readonly RoleSpec[] | undefined;
+  #judgedRoles: readonly RoleSpec[] | undefined;
 
   constructor(tools: PlanTools) {
     this.#tools = tools;
@@ -123,55 +134,56 @@ export class Bursts {
     });
   }
 
-  /**
-   * Returns the terms of the group's burst, or a sentence that says why it gets none. Returns
-   * undefined if the group needs no burst in the pool, or has one already.
-   */
-  #judge(group: TaskGroup, pool: string | undefined): Grant | string | undefined {
+  /** Decides whether a waiting group may have a burst in the pool now. */
+  #judge(group: TaskGroup, pool: string | undefined): Verdict {
     const { index, clock, workloads } = this.#tools;
     const { role, jobUid } = group;
-    if (group.tier !== 'preemptible' || group.offer?.isGuess) return undefined;
-    if (group.gang && index.tasksOfJob(jobUid).some(({ deleting }) => !deleting)) return undefined;
+    if (group.tier !== 'preemptible' || group.offer?.isGuess) return UNNEEDED;
+    const gangRuns = group.gang && index.tasksOfJob(jobUid).some(({ deleting }) => !deleting);
+    if (gangRuns) return UNNEEDED;
     const { pending = [], records } = workloads.get(group.jobKey) ?? {};
-    if (records?.burst) return undefined;
+    if (records?.burst) return UNNEEDED;
     const facts = this.#factsOf(workOf(group, pool));
-    const path = excessesOf(facts).at(-1)?.path;
-    if (path === undefined) return undefined;
-    const history = this.#histories.get(pool, path);
+    const branch = exceededBranchOf(facts);
+    if (branch === undefined) return UNNEEDED;
+
+    // Does the role deserve a new burst, or the remainder of its last one?
+    const history = this.#histories.get(pool, branch);
     const { last, pausedUntilMs, missedAtMs, usualEndMs } = history;
     const nowMs = clock.nowMs();
     const usesRemainder = history.hasRemainder && last?.role === role && nowMs < usualEndMs;
     const demand = pending.find(({ task }) => task.group === group) ?? pending[0];
     const sinceMs = demand?.task.sinceMs ?? nowMs;
     const inheritedAgainst = usesRemainder ? last.against : [];
-    const grant = { facts, waitedMs: nowMs - sinceMs, inheritedAgainst };
-    const refusal = usesRemainder
+    const grant = { kind: 'granted', facts, waitedMs: nowMs - sinceMs, inheritedAgainst } as const;
+    const whyUndeserved = usesRemainder
       ? decideNextBurst(facts)
       : decideBurst(facts, nowMs - Math.max(sinceMs, pausedUntilMs));
-    const [present, ...further] = this.within(pool, path);
-    if (present !== undefined) {
-      const mayFollow = usesRemainder && further.length === 0 && present.record.phase === 'Running';
-      if (!mayFollow) return AWAITS_OTHER;
-      return refusal ?? { ...grant, after: present.workload, patienceMs: usualEndMs - nowMs };
-    }
-    if (refusal !== undefined) return refusal;
-    if (nowMs < pausedUntilMs) return describePause(history, path);
+
+    // Is the branch free? Beside a running burst, the group can only follow it in its remainder.
+    const [present, ...further] = this.within(pool, branch);
+    const mayFollow = usesRemainder && further.length === 0 && present?.record.phase === 'Running';
+    if (present && !mayFollow) return refused(AWAITS_OTHER);
+    if (whyUndeserved !== undefined) return refused(whyUndeserved);
+    if (present) return { ...grant, after: present.workload, patienceMs: usualEndMs - nowMs };
+    if (nowMs < pausedUntilMs) return refused(describePause(history, branch));
     return { ...grant, patienceMs: asPhaseMs(nowMs - Math.max(sinceMs, missedAtMs)) };
   }
 
   /** Says why work that is larger than its share has no burst. */
   whyNot(group: TaskGroup, books: ShareBooks): string | undefined {
     const verdict = this.#judge(group, books.pools.size < 2 ? undefined : books.poolsOf(group)[0]);
-    const why = typeof verdict === 'object' ? whyNotBegun(verdict) : verdict;
+    if (verdict.kind === 'unneeded') return undefined;
+    const why = verdict.kind === 'granted' ? whyNotBegun(verdict) : verdict.why;
     const taker = this.#memories.get(group.jobUid)?.takers?.at(-1);
-    return why && taker ? `a burst has ended because ${describeTaker(taker)}; ${why}` : why;
+    return taker ? `a burst has ended because ${describeTaker(taker)}; ${why}` : why;
   }
 
   /** Returns the burst that is due to a group. */
   offer(group: TaskGroup, pool: string | undefined, outlook: Outlook): BurstOffer | undefined {
-    const grant = this.#judge(group, pool);
-    if (typeof grant !== 'object') return undefined;
-    const { facts, inheritedAgainst, patienceMs, after } = grant;
+    const verdict = this.#judge(group, pool);
+    if (verdict.kind !== 'granted') return undefined;
+    const { facts, inheritedAgainst, patienceMs, after } = verdict;
     const { nowMs, endOf, reclaimers } = outlook;
     // A burst waits only for tasks that are likely to end within `patienceMs`. A task is expected
     // to run at most as long again as it has run, so no work waits twice for one that does not end.
@@ -200,10 +212,8 @@ export class Bursts {
 
   #against(uid: string, facts: BurstFacts, inheritedAgainst: Burst['against'] = []): string[] {
     const takers = this.#memories.get(uid)?.takers ?? [];
-    return [...new Set([...takers, ...rolesAhead(facts), ...inheritedAgainst])].slice(
-      0,
-      MAX_ROLES_AHEAD,
-    );
+    const roles = new Set([...takers, ...rolesAhead(facts), ...inheritedAgainst]);
+    return [...roles].slice(0, MAX_ROLES_AHEAD);
   }
 
   /**
@@ -221,10 +231,8 @@ export class Bursts {
       step: this.#stepOf(each.workload, each.record, cover),
     }));
     // A step may remove the record from which the pause follows, so the pause is saved first.
-    await this.#histories.save(
-      steps.some(({ step }) => step),
-      clock.nowMs(),
-    );
+    const hasStep = steps.some(({ step }) => step);
+    await this.#histories.save(hasStep, clock.nowMs());
     await tryEach(steps, async ({ workload, step }) => step && (await this.#apply(workload, step)));
     if (allocation.usageHistory().hasHalfLives) await this.#grantToRunningWork();
   }
@@ -241,6 +249,8 @@ export class Bursts {
     const isRunningPhase = record.phase === 'Running';
     const hasHold = (key?: string) => holds.requests().some(({ jobKey }) => jobKey === key);
     const memory = entryOf(this.#memories, workload.uid, (): Memory => ({}));
+
+    // Find out which role, if any, has taken the burst's room.
     // If the evictor has no hold while the work still runs, its plan was refused or abandoned.
     if (memory.evictor && runs && !hasHold(memory.evictor.jobKey)) memory.evictor = undefined;
     const taker = isRunningPhase ? memory.evictor : this.#intruderOf(workload, record);
@@ -257,12 +267,14 @@ export class Bursts {
       lengthMs: (accumulatedMs) => burstLengthMs(shares, accumulatedMs),
     };
     const step = decideBurstStep(record, facts);
-    memory.path = excessesOf(shares).at(-1)?.path ?? memory.path;
-    const history = this.#histories.get(record.pool, memory.path);
+
+    memory.branch = exceededBranchOf(shares) ?? memory.branch;
+    const history = this.#histories.get(record.pool, memory.branch);
     const next = withBurst(history, step?.records.burst ?? record, facts);
-    this.#histories.set(record.pool, memory.path, next);
+    this.#histories.set(record.pool, memory.branch, next);
+    const endsAfterRun = isRunningPhase && step !== undefined && !step.records.burst;
     if (takenBy !== undefined) memory.takers = [...new Set(memory.takers).add(takenBy)];
-    else if (isRunningPhase && step && !step.records.burst) this.#memories.delete(workload.uid);
+    else if (endsAfterRun) this.#memories.delete(workload.uid);
     return step;
   }
 
@@ -287,7 +299,8 @@ export class Bursts {
    * before the next `review`. `after` shows the bursts' tasks without the victims.
    */
   notePlan(group: TaskGroup, victims: readonly TaskView[], after: BurstCover): void {
-    for (const { workload, record } of victims.length > 0 ? this.within() : []) {
+    if (victims.length === 0) return;
+    for (const { workload, record } of this.within()) {
       const { uid } = workload;
       const isHit = victims.some((task) => workloadUidOf(task) === uid);
       if (isHit && mayEndBurst(record, group) && after.tasksOf(uid).length < record.tasks)
@@ -327,7 +340,7 @@ export class Bursts {
   async #grantToRunningWork(): Promise<void> {
     const { shares, index, workloads, clock } = this.#tools;
     const snapshot = shares.refresh();
-    if (snapshot.roles === this.#roles || !hasFairShare(snapshot.roles)) return;
+    if (snapshot.roles === this.#judgedRoles || !hasFairShare(snapshot.roles)) return;
     const books = shares.read(snapshot);
     const samples = new Map<RunningClass, TaskView>();
     for (const { rank, tasks } of index.kinds())
@@ -340,12 +353,12 @@ export class Bursts {
       const work = workOf({ ...running, ...gang }, books.pools.size < 2 ? undefined : running.pool);
       const facts = this.#factsOf(work, { books, running: work });
       if (!outgrowsShare(facts)) return;
-      if (this.within(work.pool, excessesOf(facts).at(-1)?.path).length > 0) return;
+      if (this.within(work.pool, exceededBranchOf(facts)).length > 0) return;
       const against = this.#against(workload.uid, facts);
       const step = startBurst({ ...work, against }, clock.nowMs(), burstLengthMs(facts, 0));
       await this.#apply(workload, step);
     });
-    this.#roles = snapshot.roles;
+    this.#judgedRoles = snapshot.roles;
   }
 
   async #apply(workload: Workload, { records, event }: BurstStep): Promise<void> {

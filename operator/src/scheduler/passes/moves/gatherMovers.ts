@@ -1,7 +1,5 @@
 /**
- * Mezzo may *move* a running task, which means to replace it on another agent, to make room for a
- * waiting one. This file says which tasks may move now (`gatherMovers`), and why the others may
- * not.
+ * Says which running tasks may move now (`gatherMovers`), and why the others may not.
  *
  * A move has one of three orders. With `StartFirst`, the replacement is ready before the task
  * stops. With `OneByOne`, the task stops first, but only while all its peers are ready. With
@@ -56,7 +54,7 @@ export const isReady = (task: TaskView | undefined): task is TaskView =>
 export const recentMovesOf = ({ records }: Workload, nowMs: number): readonly RecentMove[] =>
   records.moves?.filter(({ at }) => nowMs - parseTime(at) < REST_MS) ?? [];
 
-/** Returns the live Pods of the task's job, gang or owner, including the task and gated Pods. */
+/** Returns the Pods of the task's job, gang or owner, including the task and gated Pods. */
 function peersOf({ pods }: World, { pod, jobKey = '', jobUid = '' }: TaskView): readonly Pod[] {
   if (pod.guest === undefined) return pods.byIndex('jobUid', jobUid);
   return pod.guest.gang
@@ -139,10 +137,10 @@ export function gatherMovers(
   for (const { waiter, move } of openMoves(workloads)) busy.add(waiter.key).add(move.job);
   for (const { jobKey, movesFor } of holds.assumed.list)
     if (movesFor) busy.add(movesFor.jobKey).add(jobKey);
-  const unstoppable = new Map<string, { readonly why: string | undefined }>();
+  const stopVerdicts = new Map<string, { readonly why: string | undefined }>();
   const whyNotNow = (workload: Workload, { task, order }: Mover): string | undefined => {
     if (order === 'OneByOne')
-      return entryOf(unstoppable, workload.key, () => ({
+      return entryOf(stopVerdicts, workload.key, () => ({
         why: whyNoneMayStop({ world, clock }, workload, task),
       })).why;
     return order === 'StopFirst' || workload.pending.length === 0 ? undefined : INCOMPLETE;
@@ -171,15 +169,16 @@ export function gatherMovers(
 
 /** Returns the recent move that keeps the task from moving until `REST_MS` after it, if any. */
 function moveThatDelays(recent: readonly RecentMove[], task: TaskView, tried: MovePause['tried']) {
-  // A task whose move was abandoned has not moved.
-  const made = tried.includes(task.pod.metadata.uid ?? '') ? [] : recent;
+  const wasAbandoned = tried.includes(task.pod.metadata.uid ?? '');
   // A job may give the name to an unrelated task. A guest of the same name is the moved one.
-  const isNamed = ({ pod, at }: RecentMove) =>
-    pod === task.key && (task.pod.guest !== undefined || task.createdAtMs <= parseTime(at));
-  const own = made.findLast((move) => isNamed(move) || move.instance === task.instance);
-  // The status must have space for the moves of one more search, or else old entries must expire.
-  const excess = recent.length + MAX_MOVED - MAX_RECENT_MOVES;
-  return own ?? recent[excess - 1];
+  const isOfTask = ({ pod, at, instance }: RecentMove) =>
+    instance === task.instance ||
+    (pod === task.key && (task.pod.guest !== undefined || task.createdAtMs <= parseTime(at)));
+  const own = wasAbandoned ? undefined : recent.findLast(isOfTask);
+  if (own) return own;
+  // The status needs space for the moves of one more search, so this many old entries must expire.
+  const mustExpire = recent.length + MAX_MOVED - MAX_RECENT_MOVES;
+  return mustExpire > 0 ? recent[mustExpire - 1] : undefined;
 }
 
 /** Returns how the task would move, or undefined if its workload or its claims forbid a move. */

@@ -18,10 +18,8 @@ const REPLACEMENT_MS = 60_000;
 type Tools = PlanTools & { readonly moves?: object | undefined };
 
 /**
- * A *move* replaces running tasks on other agents, to make room for an instance of `waiter`. The
- * preemption controller calls this function to take the move's next step, and stores the returned
- * record. `placedOn` is set once the waiting instance has an agent. The phases are those of a
- * preemption (`decideStep`):
+ * Takes the next step of a move for an instance of `waiter`, and returns the record to store.
+ * `placedOn` is set once that instance has an agent. The phases are those of a preemption:
  * - `Intended`: the replacements are prepared. Only `reviewMoves` advances the record from here.
  * - `Evicting`: this function stops each old task as soon as that is safe.
  * - `Held`: the old tasks have ended, and their room waits for the instance.
@@ -35,39 +33,40 @@ export async function stepMove(
   const { world, clock } = tools;
   const { moves = [], phase } = record;
   const nowMs = clock.nowMs();
-  if (!tools.moves)
-    return finished(
-      record,
-      'Abandoned',
-      'gets no capacity by a move, because moves are off',
-      nowMs,
-    );
-  const victims = liveVictims(world, record);
+  const abandoned = (why: string) => finished(record, 'Abandoned', why, nowMs);
+  if (!tools.moves) return abandoned('gets no capacity by a move, because moves are off');
+  const oldTasks = liveVictims(world, record);
   if (placedOn !== undefined && phase === 'Intended')
-    return finished(record, 'Abandoned', `was placed on ${placedOn} without a move`, nowMs);
-  const isNeeded = waiter.needs(record.instance);
-  const hasHoldEnded = tools.holds.hasEnded(recordKey(waiter, record));
-  const whyHoldEnded = tools.holds.whyEnded(recordKey(waiter, record));
-  const facts = { nowMs, placedOn, isNeeded, hasHoldEnded, whyHoldEnded, victims };
+    return abandoned(`was placed on ${placedOn} without a move`);
+
+  // Ask what a preemption would do next, if it evicted nothing itself.
   const { next } = decideStep(record, {
-    ...facts,
+    nowMs,
+    placedOn,
+    isNeeded: waiter.needs(record.instance),
+    hasHoldEnded: tools.holds.hasEnded(recordKey(waiter, record)),
+    whyHoldEnded: tools.holds.whyEnded(recordKey(waiter, record)),
+    victims: oldTasks,
     leadsSinceMs: tools.holds.inheritedAtMs,
     isDue: () => false,
   });
-  if (phase === 'Intended') return isOpen(next) ? record : next;
-  const held: Preemption =
-    phase === 'Held' ? record : { ...record, phase: 'Held', graceDeadline: isoTime(nowMs) };
-  // The new room of the moved tasks is held only while the record is open. So the record stays open
-  // for a while for a stopped task without a replacement, even if the waiter needs it no more.
-  const isUnreplaced = (move: TaskMove): boolean =>
-    move.order !== 'StartFirst' &&
-    (oldTaskOf(world, move)?.deleting ?? true) &&
-    tools.holds.requests().some(({ movedPod }) => movedPod === move.uid);
-  const stillOpen = victims.length === 0 ? held : record;
+  const wouldEnd = !isOpen(next);
+  if (phase === 'Intended') return wouldEnd ? next : record;
+
+  // The new places of the moved tasks are held only while the record is open. So it stays open for
+  // a while after the old tasks have stopped, even if the waiter needs it no more.
+  const becomesHeld = oldTasks.length === 0 && phase !== 'Held';
+  const keptOpen: Preemption = becomesHeld
+    ? { ...record, phase: 'Held', graceDeadline: isoTime(nowMs) }
+    : record;
   const awaitsReplacement =
-    moves.some(isUnreplaced) && nowMs < parseTime(stillOpen.graceDeadline) + REPLACEMENT_MS;
-  if (next.phase === 'Held' || (!isOpen(next) && awaitsReplacement)) return stillOpen;
-  if (!isOpen(next) || tools.holds.isInDoubt(record)) return next;
+    moves.some((move) => isUnreplaced(tools, move)) &&
+    nowMs < parseTime(keptOpen.graceDeadline) + REPLACEMENT_MS;
+  if (wouldEnd) return awaitsReplacement ? keptOpen : next;
+  if (next.phase === 'Held') return keptOpen;
+
+  // Stop the old tasks, unless a pass must first check that the plan still works.
+  if (tools.holds.isInDoubt(record)) return next;
   for (const move of moves) {
     const old = oldTaskOf(world, move);
     if (old && !isLeaving(old) && isNextToStop(tools, waiter, move) && maySafelyStop(tools, move))
@@ -75,6 +74,12 @@ export async function stepMove(
   }
   return next;
 }
+
+/** True if the old task is stopping or gone, and room is still held for its replacement. */
+const isUnreplaced = ({ world, holds }: Tools, move: TaskMove): boolean =>
+  move.order !== 'StartFirst' &&
+  (oldTaskOf(world, move)?.deleting ?? true) &&
+  holds.requests().some(({ movedPod }) => movedPod === move.uid);
 
 /** Of the tasks that stop one by one, each waits until the one before it has a ready replacement. */
 function isNextToStop({ world }: Tools, { records }: Workload, move: TaskMove): boolean {
