@@ -1,6 +1,5 @@
 // The one check of limits that every start passes (`findOverrun`), and its parts: which limits
-// apply to a task, and how much the task counts in each. Quota is *promised* if it is reserved for
-// a task that has yet to start.
+// apply to a task, and how much the task counts in each.
 
 import { TIERS } from '../../../common/model/job.ts';
 import { memoize } from '../../../common/model/memo.ts';
@@ -126,9 +125,7 @@ export function findOverrun(
   return undefined;
 }
 
-/**
- * Returns the end of a sentence about a task: "takes role `web` to cpus 4, above its limit of 3".
- */
+/** Returns the end of a sentence: "takes role `web` to cpus 4, above its limit of 3". */
 export function describeOverrun({ limit, resource, total, promised }: Overrun): string {
   const { role, tier, pool, amounts } = limit;
   const text = (amount: number): string => formatQuantity(resource, amount);

@@ -39,20 +39,14 @@ export interface GatheredSnapshot {
   readonly promises?: Promises;
 }
 
-/**
- * The allocations of one node. They match the full snapshot, but are computed from that node's Pods
- * only.
- */
+/** One node's part of the snapshot, computed from that node's Pods only. */
 export interface AgentFigures {
   readonly agent: AllocatorAgent;
   readonly ledger: Ledger;
   readonly offers: readonly OutstandingOffer[];
 }
 
-/**
- * Returns the holds whose instance has no task yet. Once the instance has a task, the task's Pod
- * counts instead of the hold. A task that an update is stopping does not end a hold.
- */
+/** Returns the holds whose instance has no task yet. Once it has one, the task counts instead. */
 export function openHolds<Target extends HoldTarget>(
   holds: readonly Target[],
   tasks: readonly TaskView[],
@@ -62,17 +56,15 @@ export function openHolds<Target extends HoldTarget>(
   return holds.filter((hold) => !byJob.get(hold.jobKey)?.some((task) => endsHold(task, hold)));
 }
 
-/**
- * True if the task is the one for which the hold was made, and not the old task that it replaces.
- */
-const endsHold = (
-  task: TaskView | undefined,
-  { instance, purpose, movedPod }: HoldTarget,
-): boolean =>
-  task?.instance === instance &&
-  task.state.state !== 'RESTARTING' &&
-  (movedPod === undefined || movedPod !== task.pod.metadata.uid) &&
-  (purpose.endsWith === 'anyTask' || !isLeaving(task));
+/** True if the task is the one for which the hold was made, and not the old task that it replaces. */
+function endsHold(task: TaskView | undefined, hold: HoldTarget): boolean {
+  if (task?.instance !== hold.instance) return false;
+  const isStoppedByUpdate = task.state.state === 'RESTARTING';
+  const isMovedAway = hold.movedPod !== undefined && hold.movedPod === task.pod.metadata.uid;
+  if (isStoppedByUpdate || isMovedAway) return false;
+  const needsStayingTask = hold.purpose.endsWith === 'stayingTask';
+  return !(needsStayingTask && isLeaving(task));
+}
 
 /** True if the hold's instance has started: it has a cached task that is not being stopped. */
 export const isUsed = ({ pods }: Pick<World, 'pods'>, hold: HoldTarget): boolean =>
@@ -81,18 +73,15 @@ export const isUsed = ({ pods }: Pick<World, 'pods'>, hold: HoldTarget): boolean
     .map(liveTaskOf)
     .some((task) => task !== undefined && !isLeaving(task) && endsHold(task, hold));
 
-/**
- * Like `openHolds`, but reads the current Pods of the held instances. `assumed` are Pods
- * being created.
- */
+/** Like `openHolds`, but reads the cached Pods, and those that are being created (`launching`). */
 export function openHoldsNow<Target extends HoldTarget>(
   world: Pick<World, 'pods'>,
-  assumed: Iterable<Pod>,
+  launching: Iterable<Pod>,
   holds: readonly Target[],
 ): readonly Target[] {
   if (holds.length === 0) return holds;
   const held = heldPodsOf(world.pods);
-  const coming = [...assumed].filter((pod) => !isLaunchCached(world.pods, pod));
+  const coming = [...launching].filter((pod) => !isLaunchCached(world.pods, pod));
   return openHolds(
     holds.filter((hold) => !held.of(hold).some((pod) => endsHold(liveTaskOf(pod), hold))),
     coming.flatMap((pod) => liveTaskOf(pod) ?? []),
@@ -159,7 +148,7 @@ export const holdAllocation = memoizeInKey((hold: Hold): Allocation => {
   const { instance, tier, resources, revocable = NO_RESOURCES, inherits, promise } = hold;
   return {
     agent: agentId(hold.agent),
-    framework: holderOf(hold),
+    framework: offeredTo(hold),
     role: hold.role,
     resources,
     revocable,
@@ -177,7 +166,7 @@ export const holdAllocation = memoizeInKey((hold: Hold): Allocation => {
  * Returns the framework that is offered the held room. An external framework would decline room
  * that is not usable yet, so such room belongs to an id that gets no offers.
  */
-function holderOf(hold: Hold): FrameworkId {
+function offeredTo(hold: Hold): FrameworkId {
   if (hold.framework === undefined) return JOBS_FRAMEWORK;
   return isUsable(hold) ? hold.framework : frameworkId(hold.jobKey);
 }

@@ -1,6 +1,5 @@
 // On a full cluster, a Deployment's rollout can stand still: its new Pod has no room, and its
-// controller stops no old Pod first. `decideRolloutStep` says whether Mezzo may then evict an old
-// Pod.
+// controller stops no old Pod first. This file says whether Mezzo may then evict an old Pod.
 
 import { isoTime } from '../../../common/model/timestamps.ts';
 import { TIME_LIMITS } from '../scheduler/holds/decideReplacement.ts';
@@ -46,11 +45,9 @@ export function progressOf({ ofOwner, current, taken }: RolloutFacts): Progress 
 export function isOwedPod(facts: RolloutFacts): boolean {
   const { beforeEviction: before } = facts;
   const { serving, renewed, taken } = progressOf(facts);
-  return (
-    before !== undefined &&
-    serving + taken < before.serving + before.taken &&
-    renewed <= before.renewed
-  );
+  if (before === undefined) return false;
+  const hasLostPod = serving + taken < before.serving + before.taken;
+  return hasLostPod && renewed <= before.renewed;
 }
 
 /**

@@ -21,11 +21,9 @@ const sizeOf = ({ parts }: GuestGangPlan) => sumOf(parts.map(sizeOfPart));
 
 /**
  * Chooses the Pods with which a gang starts, if it has more waiting Pods than its minimum and they
- * differ in size. Any Pods may make up a `gang-size`. The others follow once the gang runs.
- * - By default, the oldest Pods start.
- * - Replicas are interchangeable, so the smallest ones start.
- * - Among other Pods the oldest may lead the rest, so the smallest start only if the oldest can
- *   never start together.
+ * differ in size. The others follow once the gang runs.
+ * - If the Pods are replicas, which are interchangeable, the smallest ones start.
+ * - Otherwise the oldest start, as one may lead the rest. If they can never start, the smallest do.
  *
  * Input: `demandFor` decides which of the given Pods can ask for room.
  */
@@ -35,24 +33,26 @@ export function decideStartingMembers(
   demandFor: (gang: GuestGangPlan | undefined, entries: NumberedQueue['entries']) => PodSetDemand,
 ): StartingMembers {
   const oldest = { ...demandFor(gang, entries), gang };
-  // A gang has `parts` if its Pods differ. If its owner declares the parts, there is no choice.
-  if (!gang?.isForming || !gang.gang?.parts) return oldest;
+  if (!gang?.isForming || gang.gang === undefined) return oldest;
+  const { minCount, parts, needsEachPart } = gang.gang;
+  const hasDifferentPods = parts !== undefined;
+  const areMembersPrescribed = needsEachPart || gang.head.guest.gang?.childResources !== undefined;
+  const hasChoice = hasDifferentPods && !areMembersPrescribed && entries.size > minCount;
+  if (!hasChoice) return oldest;
   const canOldestStart = oldest.pending.length > 0;
   if (canOldestStart && !facts.members.gated.every(isReplica)) return oldest;
-  const { minCount, needsEachPart } = gang.gang;
-  if (needsEachPart || gang.head.guest.gang?.childResources || entries.size <= minCount)
-    return oldest;
+
+  // Plan the gang again with only its smallest Pods. Use that plan if it is better, and can start.
   const smallestFirst = Array.from(entries.values(), ({ pod }) => pod).sort((left, right) =>
     largestFirst(needsOf(right).group.resources, needsOf(left).group.resources),
   );
   const chosen = new Set(smallestFirst.slice(0, minCount));
   const smallest = decideGuestGang({ ...facts, members: { ...facts.members, gated: [...chosen] } });
   if (smallest?.gang?.minCount !== minCount) return oldest;
-  if (canOldestStart && fits(sizeOf(gang), sizeOf(smallest))) return oldest;
-  const { pending, blocked } = demandFor(
-    smallest,
-    new Map([...entries].filter(([, { pod }]) => chosen.has(pod))),
-  );
+  const areOldestAsGood = canOldestStart && fits(sizeOf(gang), sizeOf(smallest));
+  if (areOldestAsGood) return oldest;
+  const chosenEntries = new Map([...entries].filter(([, { pod }]) => chosen.has(pod)));
+  const { pending, blocked } = demandFor(smallest, chosenEntries);
   if (pending.length === 0) return oldest;
   const others = smallestFirst.slice(minCount).map((pod) => [pod, AWAITS_SMALLER] as const);
   return { gang: smallest, pending, blocked: new Map([...blocked, ...others]) };

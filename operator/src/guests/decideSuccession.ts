@@ -1,6 +1,5 @@
-// When a Deployment or another owner replaces a Pod, Mezzo holds the old Pod's room for the
-// successor, so that other work cannot take it in between. Such room is a *vacancy*. This file
-// decides which vacancies stay, which waiting Pods may take them, and how a rollout stands.
+// When a Deployment or another owner replaces its Pods, this file decides which vacancies stay,
+// which waiting Pods may take them, and how a rollout stands.
 
 import { NO_AGENT } from '../../../common/model/guest.ts';
 import { fits } from '../../../common/model/resources.ts';
@@ -36,6 +35,8 @@ export interface Owner extends OwnerObject {
    */
   readonly fallsBack?: boolean;
 }
+
+const isPresent = (owner: SuccessionFacts['owner']): owner is Owner => typeof owner === 'object';
 
 export interface SuccessionPlan extends Pick<Owner, 'current'> {
   /** The vacancies for which no successor will come. */
@@ -99,7 +100,7 @@ export function decideSuccession(facts: SuccessionFacts): SuccessionPlan {
  * does not serve, because the new template may be broken.
  */
 function templateOrderOf({ owner, ofOwner }: SuccessionFacts) {
-  if (typeof owner !== 'object' || owner.current === undefined) return { overtaken: [] };
+  if (!isPresent(owner) || owner.current === undefined) return { overtaken: [] };
   const { current, spec } = owner;
   const isOld = (pod: GuestPod) => replicaSetOf(pod) !== current;
   const goesOn = !spec?.paused && ofOwner.staying.every((pod) => isOld(pod) || serves(pod));
@@ -107,8 +108,8 @@ function templateOrderOf({ owner, ofOwner }: SuccessionFacts) {
 }
 
 /**
- * An ordered StatefulSet creates no Pod while one with a lower number waits. Returns a vacancy whose
- * successor is blocked in this way, and the number of the waiting Pod, which should get the room.
+ * An ordered StatefulSet creates no Pod while one with a lower number waits. If Pod 1 waits without
+ * room, room held for Pod 3 would stay idle. Returns that vacancy, and the instance (1) to give it to.
  */
 export function blockedVacancy({
   owner,
@@ -116,20 +117,21 @@ export function blockedVacancy({
   ofOwner,
 }: SuccessionFacts): { readonly vacancy: Vacancy; readonly instance: number } | undefined {
   const { succession } = ownerKindOf(vacancies[0]?.old.pod.guest?.owner);
-  if (!succession.isNumbered || typeof owner !== 'object') return undefined;
+  if (!succession.isNumbered || !isPresent(owner)) return undefined;
   if (owner.spec?.podManagementPolicy === 'Parallel') return undefined;
-  const instance = Math.min(...ofOwner.gated.map(({ guest }) => guest.instance));
+  const firstWaiting = Math.min(...ofOwner.gated.map(({ guest }) => guest.instance));
+  const own = vacancies.find((vacancy) => vacancy.instance === firstWaiting);
   // A vacancy is *roomless* if no node has room for it any more.
-  const own = vacancies.find((vacancy) => vacancy.instance === instance);
-  if (own && !own.isRoomless) return undefined;
+  const hasOwnRoom = own !== undefined && !own.isRoomless;
+  if (hasOwnRoom) return undefined;
   const pods = Object.values(ofOwner).flat();
   const existing = new Set(pods.map(({ guest }) => guest.instance));
   const vacancy = vacancies.find((each) => {
-    const isBlocked = each.instance > instance && !existing.has(each.instance);
+    const isBlocked = each.instance > firstWaiting && !existing.has(each.instance);
     const isBetterThanOwn = own === undefined || !each.isRoomless;
     return isBlocked && isBetterThanOwn;
   });
-  return vacancy && { vacancy, instance };
+  return vacancy && { vacancy, instance: firstWaiting };
 }
 
 /** Returns the vacancies for which the owner still wants a Pod; all of them if it is unread. */
@@ -181,11 +183,11 @@ function neededByGangs(
 const followsMember = ({ guest }: GuestPod, { pod: old }: Vacancy['old']): boolean =>
   guest.set === old.guest?.set && guest.gang?.part === old.guest.gang?.part;
 
-/** The owner's status also shows a rollout whose new Pods cannot even be created. */
+/** True if a Pod of another revision waits. If none can even be created, the owner's status tells. */
 function isLeftByRollout({ old }: Vacancy, { owner, ofOwner }: SuccessionFacts): boolean {
   // The Pods of a gang have several templates, so other revisions among them show no rollout.
   if (ownerKindOf(old.pod.guest?.owner).gangs) return false;
-  const status = owner === 'gone' ? undefined : owner?.status;
+  const status = isPresent(owner) ? owner.status : undefined;
   const { replicas = 0, updatedReplicas = 0 } = status ?? {};
   return (
     updatedReplicas < replicas ||
@@ -193,12 +195,7 @@ function isLeftByRollout({ old }: Vacancy, { owner, ofOwner }: SuccessionFacts):
   );
 }
 
-/**
- * Returns the waiting Pods that may take a vacancy. Pods of another revision come first, or a
- * rollout would get nowhere. If they could not start in the room (`isUnusable`), it goes back to
- * the revision that had it. If Mezzo has evicted the old Pod for one ReplicaSet, that is the
- * `heir`.
- */
+/** Returns the waiting Pods that may take a vacancy, the first choice first. */
 function takersOf(
   { old, instance, isUnusable, heir }: Vacancy,
   { owner, ofOwner: { gated } }: SuccessionFacts,
@@ -210,9 +207,12 @@ function takersOf(
     gated.filter((pod) => mayFollow(pod) && !pod.guest.fault && !hasOtherScheduler(pod)),
     (pod) => (revisionOf(pod) === revisionOf(old.pod) ? 'same' : 'other'),
   );
+  // The new revision could not start in this room, so it goes back to the revision that had it.
   if (isUnusable === true && same.length > 0) return same;
-  if (typeof owner === 'object' && owner.fallsBack)
+  if (isPresent(owner) && owner.fallsBack)
     return [...other, ...same].filter((pod) => replicaSetOf(pod) === owner.current);
+  // The `heir` is the ReplicaSet for which Mezzo has evicted the old Pod. Without one, Pods of
+  // another revision come first, or a rollout would get nowhere.
   const heirs = other.filter((pod) => replicaSetOf(pod) === heir);
   return heirs.length > 0 ? heirs : [...other, ...same];
 }
@@ -266,7 +266,7 @@ function rolloutOf(
   { owner, ofOwner }: SuccessionFacts,
   vacancies: readonly Vacancy[],
 ): Rollout | undefined {
-  if (typeof owner !== 'object' || !isRollingOut(ofOwner, vacancies)) return undefined;
+  if (!isPresent(owner) || !isRollingOut(ofOwner, vacancies)) return undefined;
   if (!canShrink(owner) && !owner.fallsBack) return undefined;
   const { replicas = 1 } = owner.spec ?? {};
   const { gated, staying, leaving } = ofOwner;

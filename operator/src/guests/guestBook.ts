@@ -2,8 +2,7 @@
 // - `guest`: the role, tier, PodSet and other terms of another controller's Pod.
 // - `protectedBy` and `budget`: what limits the eviction of the Pod.
 // - `payer`: the role that pays for one of Mezzo's own Pods, if its recorded role may not.
-// The cache passes each Pod through `withGuest`. `followGuests.ts` repeats that when an input
-// changes.
+// The cache passes each Pod through `withGuest`. `followGuests.ts` repeats that as inputs change.
 
 import {
   ADMITTED_AS,
@@ -200,7 +199,7 @@ function parentOf({ pods }: Sources, child: Pod, reading = child.guest?.reading)
 }
 
 const TASK_ANNOTATIONS: ReadonlySet<string> = new Set([...Object.values(ANNOTATION), ADMITTED_AS]);
-// Those of them that are valid on a gated guest, on one that Mezzo has not admitted, and on one that it has.
+// The annotations that Mezzo can have written on a guest that is gated, only counted, or admitted.
 const OF_GATED: readonly string[] = [ANNOTATION.priority];
 const OF_COUNTED = [...OF_GATED, ANNOTATION.endedFirst, ANNOTATION.resources];
 const OF_ADMITTED = [...OF_COUNTED, ADMITTED_AS, ANNOTATION.agent, ANNOTATION.reserved];
@@ -217,11 +216,8 @@ function annotationsOf(pod: Pod, guest: Guest): Record<string, string> {
   const kept = Object.entries(annotations).filter(
     ([key]) => !TASK_ANNOTATIONS.has(key) || valid.includes(key),
   );
-  if (
-    ordinalOf(pod, guest.reading) !== undefined &&
-    !disruptionTargetOf(pod) &&
-    leavesRoom({ ...pod, guest })
-  )
-    kept.push([ANNOTATION.intent, 'restart']);
+  const isOfStatefulSet = ordinalOf(pod, guest.reading) !== undefined;
+  const isRestarting = isOfStatefulSet && !disruptionTargetOf(pod) && leavesRoom({ ...pod, guest });
+  if (isRestarting) kept.push([ANNOTATION.intent, 'restart']);
   return Object.fromEntries(kept);
 }

@@ -111,7 +111,7 @@ export class OwnerReads {
     const due = world.pods.list().filter(this.#isDue);
     for (const key of [...due.flatMap(readingKeysOf), ...this.#changed]) queue.add(key);
     for (const pod of world.pods.byIndex('unboundGuest', 'gated')) this.#watchOwnerOf(pod);
-    // These Pods are charged already, or may belong to a gang for which room is held.
+    // The owners of these Pods are read at once: a Pod is charged already, or may be in a gang.
     const urgent = due.filter(
       (pod) =>
         !pod.guest?.isWaiting ||
@@ -153,11 +153,7 @@ export class OwnerReads {
     if (ref && this.#queue && (queues ?? priorityClasses) !== undefined) this.#watches.watch(ref);
   }
 
-  /**
-   * True if the Pod may start without a reading once `PATIENCE_MS` is over. That holds if its owner
-   * describes a gang, or if the Pod waits in a queue of Kueue and needs nothing else from its
-   * owner.
-   */
+  /** True if the Pod may start without a reading once `PATIENCE_MS` is over. */
   readonly #mayStartUnread = (pod: Pod): boolean => {
     const facts = namespaceSettingsOf(this.#options.world, pod);
     const needsMore =
@@ -168,7 +164,9 @@ export class OwnerReads {
   /** True if the Pod's owner must be read, for the first time or again. */
   readonly #isDue = (pod: Pod): boolean => {
     const { reading, fault, gang } = pod.guest ?? {};
-    if (reading === undefined) return false;
+    const dependsOnOwner = reading !== undefined;
+    if (!dependsOnOwner) return false;
+    // A PodGroup or the owner of a gang is read again and again, for as long as the Pod lives.
     if (needsPodGroup(pod) && isLive(pod)) return true;
     if (this.#hasGangOwner(pod))
       return awaitsOwner(pod) ? !hasEnded(pod) : isLive(pod) && isInGang(pod);
@@ -181,14 +179,15 @@ export class OwnerReads {
   /** Reads the owner with this key, and records the result in its Pods. */
   readonly #read = async (key: string): Promise<WorkResult> => {
     const ofOwner = () => this.#options.world.pods.byIndex('reading', key);
-    const isChanged = this.#changed.delete(key);
+    const hasOwnerChanged = this.#changed.has(key);
+    this.#changed.delete(key);
     const pods = ofOwner().filter((pod) => this.#isDue(pod) || awaitsOwner(pod) || isWaiting(pod));
-    const first = pods.find((pod) => this.#isDue(pod) || (isChanged && isWaiting(pod)));
-    if (first === undefined) return { kind: 'awaitChange' };
+    const duePod = pods.find((pod) => this.#isDue(pod) || (hasOwnerChanged && isWaiting(pod)));
+    if (duePod === undefined) return { kind: 'awaitChange' };
     const waiting = pods.find(isWaiting);
     if (waiting) this.#watchOwnerOf(waiting);
-    const termsOf = await gatherReadings(this.#options, first).catch((error: unknown) => {
-      if (isChanged) this.#changed.add(key);
+    const termsOf = await gatherReadings(this.#options, duePod).catch((error: unknown) => {
+      if (hasOwnerChanged) this.#changed.add(key);
       this.#noteFailure(pods.filter(this.#mayStartUnread), describeFailure(error));
       throw error;
     });
@@ -196,18 +195,16 @@ export class OwnerReads {
     for (const pod of pods) {
       const terms = { isRead: true, ...termsOf(pod), ...groupOf(pod) };
       const former = pod.guest?.reading;
-      if (!equalJson(former, { of: former?.of, ...terms }))
-        this.#record(pod, (reading) => reading && { of: reading.of, ...terms });
+      const isSame = equalJson(former, { of: former?.of, ...terms });
+      if (!isSame) this.#record(pod, (reading) => reading && { of: reading.of, ...terms });
     }
-    const isMissing = pods.some((pod) => groupOf(pod)?.group.kind === 'missing');
+    const lacksPodGroup = pods.some((pod) => groupOf(pod)?.group.kind === 'missing');
     return ofOwner().some(this.#isDue)
-      ? { kind: 'requeueAfter', delayMs: isMissing ? MISSING_GROUP_MS : RECHECK_MS }
+      ? { kind: 'requeueAfter', delayMs: lacksPodGroup ? MISSING_GROUP_MS : RECHECK_MS }
       : { kind: 'awaitChange' };
   };
 
-  /**
-   * Records the error in the Pods that have no reading yet. After `PATIENCE_MS` they count as read.
-   */
+  /** Records the error in the Pods that are unread. After `PATIENCE_MS` they count as read. */
   #noteFailure(pods: readonly Pod[], error: string): void {
     const nowMs = this.#options.clock.monotonicMs();
     for (const pod of pods)
@@ -221,10 +218,10 @@ export class OwnerReads {
   /** Changes the reading of a cached Pod, and derives its terms again. */
   #record(pod: Pod, change: (reading?: OwnerReading) => OwnerReading | undefined): void {
     const { world, pods } = this.#options;
-    pods.revise(keyOf(pod), (held) => {
-      if (held.metadata.uid !== pod.metadata.uid || !held.guest) return held;
-      const guest = { ...held.guest, reading: change(held.guest.reading) };
-      return withGuest(world, held, { ...held, guest });
+    pods.revise(keyOf(pod), (cached) => {
+      if (cached.metadata.uid !== pod.metadata.uid || !cached.guest) return cached;
+      const guest = { ...cached.guest, reading: change(cached.guest.reading) };
+      return withGuest(world, cached, { ...cached, guest });
     });
   }
 }

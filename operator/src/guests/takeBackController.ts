@@ -70,6 +70,8 @@ const CAUSE = {
 
 /** The `dueMs` of a Pod that is stopping, and so needs no further try. */
 const STOPPED = Number.POSITIVE_INFINITY;
+/** The `dueMs` of a Pod that may be stopped at once. */
+const AT_ONCE = 0;
 /** Limits span namespaces, so one reconcile judges all suspects. */
 const KEY = 'all';
 const CHECK_MS = 5_000;
@@ -219,22 +221,24 @@ export class TakeBackController implements Controller {
     const consumption = this.#options.consumption();
     const tasksOf = gatherRoleTasks(this.#options);
     const { overruns, repaid } = decideMissedGate(consumption, { missed, others }, tasksOf);
-    // `repaid` are Pods that their role needs. They stay, although they do not fit yet.
+    // 1. Forget the Pods that fit. Those in `repaid` do not, but are spared: their role needs them.
     spared.push(...repaid);
-    const isRepaid = new Set(repaid);
     const checked = [...missed, ...others];
-    for (const growth of checked)
-      if (!overruns.has(growth) && !isRepaid.has(growth)) this.#suspects.delete(growth.uid);
+    const exceeding = new Set([...overruns.keys(), ...repaid]);
+    for (const growth of checked) if (!exceeding.has(growth)) this.#suspects.delete(growth.uid);
+    // 2. Stop the Pods that exceed a limit.
     await tryEach(
       [...overruns],
       ([{ suspect, after }, overrun]) => this.#takeBack(suspect, after, overrun),
       STOPS_AT_ONCE,
     );
+    // 3. Evict other Pods for each spared one, and forget it once its debt is settled.
     const evicted = checked.filter(({ suspect }) => suspect.dueMs === STOPPED);
     const stopped = new Set(evicted.map(({ uid }) => uid));
     for (const { uid, suspect, ...growth } of spared) {
       suspect.repayment ??= new Repayment(this.#options, suspect.cause);
-      if (await suspect.repayment.advance(growth, stopped)) this.#suspects.delete(uid);
+      const isSettled = await suspect.repayment.advance(growth, stopped);
+      if (isSettled) this.#suspects.delete(uid);
     }
   }
 
@@ -273,6 +277,7 @@ export class TakeBackController implements Controller {
     return [KEY];
   }
 
+  /** Notes a suspect. Like the `#see…` methods, it returns the keys that a watch should reconcile. */
   #suspect(suspect: Suspect): readonly string[] {
     const { uid = '' } = suspect.pod.metadata;
     if (this.#taskOf(suspect.pod) === undefined) return [];
@@ -309,7 +314,9 @@ export class TakeBackController implements Controller {
     // The Pod's replacement should avoid the node that kube-scheduler did not use.
     if (suspect.dueMs === undefined && suspect.cause === CAUSE.boundElsewhere && suspect.before)
       this.#options.missed.add(suspect.before);
-    suspect.dueMs ??= isGuestPod(pod) ? await this.#refuseReplacements(suspect, task, why) : 0;
+    suspect.dueMs ??= isGuestPod(pod)
+      ? await this.#refuseReplacements(suspect, task, why)
+      : AT_ONCE;
     if (clock.nowMs() < suspect.dueMs) return;
     const graceSeconds = graceSecondsOf(pod, clock.nowMs());
     // The author of this Pod has done nothing wrong, so its Job must not count a failure.
@@ -330,15 +337,15 @@ export class TakeBackController implements Controller {
     const gateFails = cause === CAUSE.missedGate && createdMsOf(pod) > (this.#leadsSinceMs ?? 0);
     const answer = `Mezzo refuses this controller's Pods until they fit, because Pod ${pod.metadata.name} ${why}; stop other Pods of the role, or raise the Quota`;
     const refusal = avoidsGate(pod) || gateFails ? refusalFor(pod, answer) : undefined;
-    if (refusal === undefined) return 0;
+    if (refusal === undefined) return AT_ONCE;
     const sinceMs = this.#refusals.sinceMs(refusal);
     if (sinceMs === undefined) {
       const isNeeded = (ageMs: number) => ageMs < REFUSAL_MS && !fitsLimits(consumption(), task);
       await this.#refusals.hold(refusal, isNeeded);
-      return 0;
+      return AT_ONCE;
     }
-    const createdAfterMs = createdMsOf(pod) - sinceMs;
-    return createdAfterMs > WITHOUT_POLICY.afterMs ? clock.nowMs() + WITHOUT_POLICY.pauseMs : 0;
+    const isPolicyMissing = createdMsOf(pod) - sinceMs > WITHOUT_POLICY.afterMs;
+    return isPolicyMissing ? clock.nowMs() + WITHOUT_POLICY.pauseMs : AT_ONCE;
   }
 
   async #evict(

@@ -19,11 +19,12 @@ export function guestRulesOf(pod: Pod): Required<Pick<TaskGroup, 'constraints' |
   const pin = placement.nodeAffinity && admittedAsOf(pod)?.pin;
   if (pin === undefined) return { constraints, placement };
   const { nodeAffinity: pinned = [], ...withoutAffinity } = placement;
-  const nodeAffinity = pinned.map(({ matchExpressions = [], ...fields }) =>
-    matchExpressions.length > pin.length
-      ? { matchExpressions: matchExpressions.slice(0, -pin.length), ...fields }
-      : fields,
-  );
+  const nodeAffinity = pinned.map(({ matchExpressions = [], ...otherFields }) => {
+    const ownCount = matchExpressions.length - pin.length;
+    if (ownCount <= 0) return otherFields;
+    return { matchExpressions: matchExpressions.slice(0, -pin.length), ...otherFields };
+  });
+  // A Pod without node affinity got a term that has nothing but the pin.
   const hasOwnTerms = nodeAffinity.some((term) => Object.keys(term).length > 0);
   const written = hasOwnTerms ? { ...placement, nodeAffinity } : withoutAffinity;
   return { constraints, placement: written };

@@ -12,7 +12,7 @@ import { compareDamage } from './preemption/damage.ts';
 import { unusedDevices } from './scarceDevices.ts';
 import type { Simulation } from './simulation.ts';
 
-// `JobPlaces` chooses the best of the hosts on which a task fits. Its comment lists the criteria.
+// `JobPlaces` chooses the best of the hosts on which a task fits.
 
 export const ZONE = 'topology.kubernetes.io/zone';
 
@@ -30,9 +30,7 @@ interface Candidate<H> {
    */
   readonly onAgent: Count;
   readonly inZone: Count;
-  /**
-   * The best-fit score: how much room the host would have left after one more task. See `leftOver`.
-   */
+  /** The best-fit score. See `leftOver`. */
   left: number;
   devices: DeviceFit;
   /** How much of the task the host's Reservations cover. */
@@ -45,11 +43,9 @@ interface Candidate<H> {
   readonly failures: number;
   /** The position of the agent's pool in the task's order of pools. Equally good pools share a step. */
   readonly step: number;
-  /**
-   * `nodePoints` is the score from node affinity and taints. `points` is the total: `nodePoints`
-   * plus the score that depends on other Pods.
-   */
+  /** The score from node affinity and taints. */
   readonly nodePoints: number;
+  /** `nodePoints` plus the score that depends on other Pods. */
   points: number;
   /** Counts the kinds of scarce devices that the agent has and the group does not use. */
   readonly unusedDevices: number;
@@ -71,10 +67,7 @@ const byFit = (candidate: Candidate<unknown>, other: Candidate<unknown>): number
 
 const UNCOUNTED: Count = { instances: 0 };
 
-/**
- * Returns a function that maps a name to its counter. A counter is created on first use, and starts
- * at `initialCount(name)`.
- */
+/** Returns a function that gives the counter of a name, and creates it on first use. */
 function countsBy<Name>(initialCount: (name: Name) => number): (name: Name) => Count {
   const made = new Map<Name, Count>();
   return (name) => entryOf(made, name, () => ({ instances: initialCount(name) }));

@@ -53,20 +53,14 @@ export interface Occupancy {
 export interface Shortage {
   /** Unset if running tasks use the resources. */
   readonly veto?: Veto;
-  /**
-   * Returns the Pods that occupy the room. This function is expensive, so a report calls it for
-   * only a few agents.
-   */
+  /** Names the Pods that occupy the room. It is expensive, so a report calls it for few agents. */
   readonly details?: () => readonly WaitCause[];
 }
 
 /**
- * Explains why an agent has too few free resources for a task. The function adds three kinds of
- * room to the free room, one after another: reserved room, held room, and the room of Pods stuck in
- * Terminating. The first kind that makes the task fit is the cause. If the task still does not fit,
- * the function checks whether unmanaged Pods leave too little of the node for Mezzo.
- * If running tasks use the resources, it names the counted Pods that the task would fit without.
- * Returns undefined if the agent is too small.
+ * Adds three kinds of room to the free room, one after another: reserved room, held room, and the room
+ * of Pods stuck in Terminating. The first kind that makes the task fit is the cause. If none does,
+ * unmanaged Pods or running tasks are. Returns undefined if the agent is too small.
  */
 export function shortageOn(
   { agent, resources: free }: AgentHost,
@@ -89,8 +83,8 @@ export function shortageOn(
     if (!isShort(room)) return { veto: { code: 'HeldForOtherJob' } };
   }
   const stuck = occupancy.stuckOn(agent);
-  const inTheWay = (pods: readonly Occupant[], kind: Blocking['kind']): readonly WaitCause[] =>
-    podsInTheWay(pods, { agent: agent.id, kind, group, lacks: shortfall(needed, room) });
+  const inTheWay = (pods: readonly Occupant[], kind: Blocking['kind'], available = room) =>
+    podsInTheWay(pods, { agent: agent.id, kind, group, lacks: shortfall(needed, available) });
   const fitsWithout = (pods: readonly Occupant[]): boolean =>
     !isShort(add(room, resourcesOf(pods)));
   if (fitsWithout(stuck))
@@ -104,13 +98,12 @@ export function shortageOn(
   };
   // Blame unmanaged Pods only if they alone leave too little room. A small `agent.total` does not
   // prove that, because lost tasks reduce it too.
-  if (!isShort(agent.total) || !isShort(subtract(capacity, occupancy.foreignRequestsOn(agent))))
-    return { details: countedInTheWay };
-  // `inTheWay` measures the shortage against `room`, which is now all that unmanaged Pods leave.
-  room = agent.total;
+  const areUnmanagedToBlame =
+    isShort(agent.total) && isShort(subtract(capacity, occupancy.foreignRequestsOn(agent)));
+  if (!areUnmanagedToBlame) return { details: countedInTheWay };
   return {
     veto: { code: 'ForeignPods' },
-    details: () => inTheWay(occupancy.foreignOn(agent), 'unmanaged'),
+    details: () => inTheWay(occupancy.foreignOn(agent), 'unmanaged', agent.total),
   };
 }
 

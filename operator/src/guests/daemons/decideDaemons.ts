@@ -57,22 +57,17 @@ export function decideDaemons(facts: Facts): readonly DaemonStep[] {
   for (const task of facts.promised) now.add(task);
   const outlooks = new Map<string, Outlook>();
   const admitted: TaskView[] = [];
-  return [...facts.replacements, ...facts.others.toSorted(promisedAndOldestFirst)].map((task) => {
-    let step: DaemonStep;
-    if (fitsLimits(now, task))
-      step = { kind: facts.wouldPreempt(task, admitted) ? 'awaitRoom' : 'admit', task };
-    else {
-      const outlook = entryOf(
-        outlooks,
-        task.role,
-        () => new Outlook(now, facts.tasksOf(task.role)),
-      );
-      step = outlook.decideStep(task);
-    }
+  const steps: DaemonStep[] = [];
+  for (const task of [...facts.replacements, ...facts.others.toSorted(promisedAndOldestFirst)]) {
+    const newOutlook = () => new Outlook(now, facts.tasksOf(task.role));
+    const step: DaemonStep = fitsLimits(now, task)
+      ? { kind: facts.wouldPreempt(task, admitted) ? 'awaitRoom' : 'admit', task }
+      : entryOf(outlooks, task.role, newOutlook).decideStep(task);
     if (step.kind !== 'wait') now.add(task);
     if (step.kind === 'admit') admitted.push(task);
-    return step;
-  });
+    steps.push(step);
+  }
+  return steps;
 }
 
 /** Three forecasts of what one role will consume, for the Pods that do not fit its limits now. */
@@ -106,9 +101,7 @@ class Outlook {
     return { kind: 'promise', task, victims };
   }
 
-  /**
-   * Returns a task that counts in a limit which `task` still exceeds; undefined once `task` fits.
-   */
+  /** Returns a task that counts in a limit which `task` still exceeds; undefined once it fits. */
   #nextVictim(task: TaskView): TaskView | undefined {
     const overrun = overrunOf(this.#afterVictims, task);
     if (overrun === undefined) return undefined;

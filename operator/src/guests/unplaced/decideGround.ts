@@ -73,7 +73,7 @@ interface Facts {
   ) => ReadonlyMap<string, readonly Pod[]>;
 }
 
-/** The ground of a Pod if Mezzo kept no room for others. It is empty if the Pod has no ground. */
+/** The ground of a Pod if Mezzo kept no room for others. */
 interface Search {
   readonly kind?: Ground['kind'];
   /** The nodes to which kube-scheduler could bind the Pod. */
@@ -81,6 +81,8 @@ interface Search {
   /** Whether the Pod fits on such a node without touching the `kept` room. */
   readonly fitsBeside?: (site: Site, kept: Resources) => boolean;
 }
+
+const NO_GROUND: Search = {};
 
 /** Pods that differ only in their labels, as those of similar Jobs do, share one search. */
 function searchKeyOf({ pod, task: { group } }: Candidate): string {
@@ -124,49 +126,51 @@ export class Grounds {
 
   #search({ pod, task: { group } }: Candidate): Search {
     const { sites, cluster, preemptibleBy } = this.#facts;
-    // 1. `size` is the request without the extended resources that no node lists.
+    // 1. Could any node ever run the Pod? `size` omits the extended resources that no node lists.
     const asked = subtract(group.resources, group.devices ?? {});
     const isCounted = ([name]: readonly [string, number]): boolean =>
       !name.includes('/') || sites.some(({ capacity }) => name in capacity);
     const size = Object.fromEntries(Object.entries(asked).filter(isCounted));
     if (!sites.some((site) => suits(site, pod, size))) return { kind: 'noNode' };
-    // 2. The Pod may use a node that is not ready only if no ready node could ever take it.
+
+    // 2. Is Mezzo unable to place the Pod, even in free room? That is a ground by itself.
     const rules = lazy(() => this.#rulesFor(group));
     const unready = sites.filter((site) => site.allowsUnready(group) && fits(size, site.capacity));
+    const isReadyOption = (site: Site): boolean =>
+      site.allows(group) && suits(site, pod, size) && passesWithout(rules(), site, []);
     const needsUnready =
       unready.length > 0 &&
       !unready.some((site) => this.#hasRival(site, group)) &&
-      !sites.some(
-        (site) => site.allows(group) && suits(site, pod, size) && passesWithout(rules(), site, []),
-      );
-    const fitsOn = (site: Site, gone: readonly Pod[]): boolean =>
-      this.#hasRoom(site, size, { gone, kept: {} }) &&
-      (site.allows(group) || (needsUnready && unready.includes(site))) &&
-      passesWithout(rules(), site, gone);
-    // 3. The Pods that kube-scheduler may preempt for this one, by node.
+      !sites.some(isReadyOption);
+    let kind: Ground['kind'] = 'lowerPods';
+    if (needsUnready) kind = 'notReady';
+    else if (!equal(size, asked)) kind = 'uncounted';
+    const canMezzoPlace = kind === 'lowerPods';
+
+    // 3. Otherwise it has a ground only where kube-scheduler can preempt lower Pods for it.
     const lower = preemptibleBy(pod, (name) => {
       const node = cluster.node(name);
       return node !== undefined && mayUse(pod, node);
     });
+    if (canMezzoPlace && lower.size === 0) return NO_GROUND;
     const lowerOn = ({ node }: Site) => lower.get(node.name) ?? [];
-    /** Set if Mezzo could not place the Pod even in free room. */
-    let obstacle: 'notReady' | 'uncounted' | undefined;
-    if (needsUnready) obstacle = 'notReady';
-    else if (!equal(size, asked)) obstacle = 'uncounted';
-    if (lower.size === 0 && !obstacle) return {};
-    // 4. kube-scheduler takes free room if there is any, and preempts otherwise.
+    const fitsOn = (site: Site, gone: readonly Pod[]): boolean =>
+      this.#hasRoom(site, size, { gone, kept: {} }) &&
+      (site.allows(group) || (needsUnready && unready.includes(site))) &&
+      passesWithout(rules(), site, gone);
     const byPreemption = sites.filter(
       (site) => lower.has(site.node.name) && fitsOn(site, lowerOn(site)),
     );
-    const free =
-      byPreemption.length > 0 || obstacle ? sites.filter((site) => fitsOn(site, [])) : [];
+    if (canMezzoPlace && byPreemption.length === 0) return NO_GROUND;
+
+    // 4. kube-scheduler would take free room before it preempts, but Mezzo decides who gets that.
+    const free = sites.filter((site) => fitsOn(site, []));
     const hasFreeRoom = free.length > 0;
-    // Mezzo itself decides who gets free room.
-    if (hasFreeRoom && !obstacle) return {};
+    if (canMezzoPlace && hasFreeRoom) return NO_GROUND;
     const choices = hasFreeRoom ? free : byPreemption;
     const fitsBeside = (site: Site, kept: Resources): boolean =>
       this.#hasRoom(site, size, { gone: hasFreeRoom ? [] : lowerOn(site), kept });
-    return choices.length === 0 ? {} : { kind: obstacle ?? 'lowerPods', choices, fitsBeside };
+    return choices.length === 0 ? NO_GROUND : { kind, choices, fitsBeside };
   }
 
   /** Counts an admitted Pod in the following decisions. */

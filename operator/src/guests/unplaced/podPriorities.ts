@@ -8,9 +8,7 @@ import { chargedTaskOf } from '../../tasks/taskView.ts';
 import type { GuestPod } from '../rules/members.ts';
 import { givesWay } from '../rules/needs.ts';
 
-/**
- * Counts in place of a role the tasks that kube-scheduler must not preempt even for their own role.
- */
+/** The role under which `#tasks` counts production and non-evictable tasks. No guest has this role. */
 const UNPREEMPTIBLE = '';
 const NONE: ReadonlyMap<string, readonly Pod[]> = new Map();
 
@@ -21,10 +19,7 @@ const NONE: ReadonlyMap<string, readonly Pod[]> = new Map();
  */
 export class PodPriorities {
   readonly #ownNamespace: string;
-  /**
-   * By priority and uid: pause Pods and others that give way, infrastructure, and the Pods that no
-   * role pays for.
-   */
+  /** By priority and uid: Pods that give way (pause Pods), infrastructure, and Pods without a role. */
   readonly #expendable = new Map<number, Map<string, Pod>>();
   /** The number of all other tasks, by priority, role and node. */
   readonly #tasks = new Map<number, Map<string, Map<string, number>>>();
@@ -39,9 +34,8 @@ export class PodPriorities {
 
   /**
    * Returns the expendable Pods that kube-scheduler would preempt for a guest, by node. It takes the
-   * lowest priority first. So a Pod is returned only if it ranks below the guest, and below every task
-   * on the nodes that the guest may use. The preemptible tasks of the guest's own role are ignored in
-   * that, unless the Pod is infrastructure, such as that of a DaemonSet.
+   * lowest priority first. So a Pod is returned only if it ranks below the guest, and below every
+   * task that must not be hit: those of other roles, and the unpreemptible ones.
    *
    * Example: the guest has priority 100, and a task of another role has 0. A pause Pod of -10 is
    * returned. A Pod of 50 is not, because kube-scheduler could take the task instead.
@@ -51,24 +45,24 @@ export class PodPriorities {
     mayUse: (node: string) => boolean,
   ): ReadonlyMap<string, readonly Pod[]> => {
     if (spec.preemptionPolicy === 'Never') return NONE;
+    const ownPriority = spec.priority ?? 0;
+    /** Returns the lowest priority among the guest and the tasks on the nodes that it may use. */
     const lowestPriority = (exceptRole?: string): number => {
       const below = [...this.#tasks].filter(
         ([priority, roles]) =>
-          priority < (spec.priority ?? 0) &&
+          priority < ownPriority &&
           [...roles].some(([role, nodes]) => role !== exceptRole && [...nodes.keys()].some(mayUse)),
       );
-      return Math.min(spec.priority ?? 0, ...below.map(([priority]) => priority));
+      return Math.min(ownPriority, ...below.map(([priority]) => priority));
     };
-    const lowestOfOthers = lowestPriority(guest.role);
+    const lowestOfOtherRoles = lowestPriority(guest.role);
     const lowestOfAll = lowestPriority();
-    return Map.groupBy(
-      [...this.#expendable].flatMap(([priority, pods]) =>
-        priority < lowestOfOthers
-          ? [...pods.values()].filter((pod) => priority < lowestOfAll || !isInfrastructure(pod))
-          : [],
-      ),
-      (pod) => pod.spec.nodeName ?? '',
-    );
+    const victims = [...this.#expendable].flatMap(([priority, pods]) => {
+      if (priority >= lowestOfOtherRoles) return [];
+      // Infrastructure goes only if it ranks below the tasks of the guest's own role too.
+      return [...pods.values()].filter((pod) => priority < lowestOfAll || !isInfrastructure(pod));
+    });
+    return Map.groupBy(victims, (pod) => pod.spec.nodeName ?? '');
   };
 
   hasExpendableBelow(bound = 0): boolean {

@@ -38,11 +38,7 @@ const foreignRequests = new WeakMap<AllocatorAgent, Resources>();
 
 const NOTHING_HELD = { own: NO_RESOURCES, all: NO_RESOURCES };
 
-/**
- * Returns functions that tell what occupies an agent, as seen by a job in `role`. They cover
- * reservations, holds, Pods stuck in termination, and Pods charged to no role. Each function reads
- * its data only when it is called.
- */
+/** Tells what occupies an agent, as seen by a job in `role`. Data is read only when it is asked for. */
 export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySources): Occupancy {
   const { roomOn } = clusterFigures(snapshot);
   let stuck: ReadonlyMap<string | undefined, readonly Pod[]> | undefined;

@@ -18,10 +18,7 @@ export interface SeenNode {
 /** The fields of a Pod that the placement rules need. The Pod may belong to any controller. */
 export interface SeenPod {
   readonly node: string;
-  /**
-   * True if the Pod is being deleted. Such a Pod still counts for host ports and affinity, but not
-   * for topology spread.
-   */
+  /** True if the Pod is being deleted. It counts for host ports and affinity, but not for spread. */
   readonly leaving: boolean;
   /**
    * True if the Pod does not exist yet, but has held or planned room on the node. Such a Pod

@@ -41,15 +41,15 @@ export interface FailedSearch {
 
 /**
  * Explains why `searchAgents` has failed. The search may have met a disruption budget, a refused
- * eviction or a protected (*exempt*) task. This function then repeats the search without those
+ * eviction or an exempt task. This function then repeats the search without those
  * restrictions. If the second search finds room, the restrictions are the cause.
  */
 export function explainFailures(searches: readonly FailedSearch[]): NoPlan {
   const all: Failures = new Map();
   for (const { candidates, failures } of searches) {
     const found = candidates.hasMetLimit ? searchAgents(candidates.withoutBudgets()) : failures;
-    // A search that fails returns a Map of its obstacles.
-    if (!(found instanceof Map))
+    const hasFailed = found instanceof Map;
+    if (!hasFailed)
       return {
         kind: 'blocked',
         causes: [...whyBlocked(candidates, found.victims), ...guaranteeInTheWay(failures)],
@@ -95,7 +95,7 @@ function blockersOf(
   const blockers = victims
     .filter((task, at) => !isAllowed(limits, victims.slice(0, at), task))
     .flatMap((task) => budgetOf(candidates, task) ?? []);
-  // Whether a task is essential depends on the victims before it.
+  // A task's grade depends on the victims before it, so remove them one by one, and then undo that.
   for (const task of victims) {
     const exemption = blockers.length === 0 ? candidates.exemptionOf(task) : undefined;
     if (exemption !== undefined) blockers.push(exemption);

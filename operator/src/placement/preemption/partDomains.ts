@@ -54,10 +54,7 @@ export function domainsBeside(
   {
     anchor,
     placed,
-  }: {
-    readonly anchor: AllocatorAgent;
-    readonly placed: readonly Pick<Placed, 'group' | 'agent'>[];
-  },
+  }: { anchor: AllocatorAgent; placed: readonly Pick<Placed, 'group' | 'agent'>[] },
 ): readonly Domain[] {
   const { topologyKey: key, choosesPool, part } = group.gang ?? {};
   const agents = forecast

@@ -19,7 +19,7 @@ const MAX_ORDERS = 3;
 /**
  * Places all members of a gang at one *site*, a set of agents that `draftGang` proposes. A gang can
  * have several *parts*, such as workers and a launcher, each with its own size and rules. So the
- * members come in *batches* of equal tasks. A *draft* is the provisional plan for one member.
+ * members come in *batches* of equal tasks.
  */
 export class PartSearch {
   /** The attempt in free room that got furthest: how many members fitted, and what stopped the next. */
@@ -43,15 +43,15 @@ export class PartSearch {
     const failures: Drafted[] = [];
     while (failures.length < Math.min(MAX_ORDERS, order.length)) {
       const { failed, ...drafted } = this.#draftInOrder(order, site, preempts);
-      if (failed === undefined && mayReclaimAsWhole(this.#state, drafted, this.#wanted)) {
+      const haveAllRoom = failed === undefined;
+      if (haveAllRoom && mayReclaimAsWhole(this.#state, drafted, this.#wanted)) {
         const byGroup = Map.groupBy(drafted.drafts, ({ placed }) => placed.group);
-        return {
-          ...drafted,
-          drafts: this.#batches.flatMap(({ group }) => byGroup.get(group) ?? []),
-        };
+        const drafts = this.#batches.flatMap(({ group }) => byGroup.get(group) ?? []);
+        return { ...drafted, drafts };
       }
       failures.push(this.#undo(drafted));
-      if (failed === undefined || failed === order[0]) break;
+      // Another order helps only a batch that has lost its room to an earlier one.
+      if (haveAllRoom || failed === order[0]) break;
       order = [failed, ...order.filter((batch) => batch !== failed)];
     }
     return joinDrafted(failures);
@@ -67,12 +67,14 @@ export class PartSearch {
     if (levels.length === 0) return drafted;
     undraft(this.#state, drafted.drafts);
     const { group, count } = this.#batches[0] as MemberBatch;
-    const worst = drafted.drafts
+    const leastLiked = drafted.drafts
       .slice(0, count)
       .map(({ placed }) => preferenceFor(forecast, group, placed.agent))
       .reduce((left, right) => (compareDamage(left, right) > 0 ? left : right));
     const liked = domains.map((agents) =>
-      agents.filter((agent) => compareDamage(preferenceFor(forecast, group, agent), worst) <= 0),
+      agents.filter(
+        (agent) => compareDamage(preferenceFor(forecast, group, agent), leastLiked) <= 0,
+      ),
     );
     for (const site of closestSites(forecast, this.#batches, { domains: liked, levels })) {
       const closer = this.draft(site, false);
@@ -80,6 +82,7 @@ export class PartSearch {
         return closer;
       this.#undo(closer);
     }
+    // No closer site has room, so the members return to their former agents.
     for (const draft of drafted.drafts)
       draft.placed = forecast.place(draft.placed.group, draft.placed.agent);
     return drafted;
@@ -99,7 +102,7 @@ export class PartSearch {
     const placed: Placed[] = [];
     for (const batch of order) {
       const domains = this.#domainsFor(batch, site, placed);
-      const drafted = this.#draftBatch(batch, domains, { preempts, fitted: placed.length });
+      const drafted = this.#draftBatch(batch, domains, { preempts, fittedBefore: placed.length });
       results.push(drafted);
       if (drafted.drafts.length === 0) return { ...joinDrafted(results), failed: batch };
       placed.push(...drafted.drafts.map((draft) => draft.placed));
@@ -125,23 +128,24 @@ export class PartSearch {
   #draftBatch(
     { group, count }: MemberBatch,
     domains: readonly Domain[],
-    { preempts, fitted }: { readonly preempts: boolean; readonly fitted: number },
+    { preempts, fittedBefore }: { readonly preempts: boolean; readonly fittedBefore: number },
   ): Drafted {
     const failures: Drafted[] = [];
-    // With one domain, a round without victims is needless: each round begins with the free room.
-    const rounds = preempts && domains.length > 1 ? [false, true] : [preempts];
-    for (const evicts of rounds)
+    // Each attempt uses the free room first, so a single domain needs no attempt without victims.
+    const triesFreeRoomFirst = preempts && domains.length > 1;
+    for (const evicts of triesFreeRoomFirst ? [false, true] : [preempts])
       for (const agents of domains) {
         const { drafts, obstacles } = draftFreeRoom(this.#state.forecast, group, count, agents);
-        const tasks = count - drafts.length;
-        if (tasks === 0) return { ...NOTHING_DRAFTED, drafts };
-        if (!preempts && fitted + drafts.length > (this.nearest?.fitted ?? 0))
-          this.nearest = { group, obstacles, fitted: fitted + drafts.length };
+        const missing = count - drafts.length;
+        if (missing === 0) return { ...NOTHING_DRAFTED, drafts };
+        const fitted = fittedBefore + drafts.length;
+        const isNearest = !preempts && fitted > (this.nearest?.fitted ?? 0);
+        if (isNearest) this.nearest = { group, obstacles, fitted };
         const rest = evicts
-          ? draftMembers(this.#state, group, { ...this.#wanted, tasks }, agents)
+          ? draftMembers(this.#state, group, { ...this.#wanted, tasks: missing }, agents)
           : NOTHING_DRAFTED;
         const drafted = { ...rest, drafts: [...drafts, ...rest.drafts] };
-        if (rest.drafts.length === tasks) return drafted;
+        if (rest.drafts.length === missing) return drafted;
         failures.push(this.#undo(drafted));
       }
     return joinDrafted(failures);
@@ -171,6 +175,7 @@ function mayReclaimAsWhole(
   return [...lastOfPart.values()].every((draft) => {
     const { group, agent } = draft.placed;
     if (isAuxiliary(group.gang)) return true;
+    // Go back to before this member was placed and the victims were chosen, ask, and then redo both.
     state.forecast.unplace(draft.placed);
     for (const task of reclaimed) expectEnd(state, task, -1);
     const rights = new Rights(state, group, { ...terms, agent, isLastResort: true });

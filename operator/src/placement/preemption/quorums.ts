@@ -2,8 +2,8 @@
  * Counts how many running tasks of each class are essential, so that shares can cover those first.
  *
  * A *quorum* is the Pods of one service or disruption budget. Any of them may go, as long as the
- * `wanted` number stays. A *class* is a set of equal tasks. A task's *grade* is spare, essential, or
- * exempt from fair shares. Its `Stake` has the grade that it has by itself, and its quorums.
+ * `wanted` number stays. A *class* is a set of equal tasks. A task's `Stake` has the grade that it
+ * has by itself, and its quorums.
  *
  * Example: a service wants 2 Pods, of which 1 is exempt, and runs 5 in one class. That class then
  * counts 1 exempt, 1 essential and 3 spare tasks, without saying which Pods these are.
@@ -47,8 +47,9 @@ export class Members {
   readonly reached = { launching: 0, launched: 0, serving: 0 };
 
   change(task: TaskView, by: 1 | -1): void {
-    if (this.tasks.has(task) === (by === 1)) return;
-    this.tasks[by === 1 ? 'add' : 'delete'](task);
+    const isAdded = by === 1;
+    if (this.tasks.has(task) === isAdded) return;
+    this.tasks[isAdded ? 'add' : 'delete'](task);
     for (const stage of STAGES) if (hasReached(task, stage)) this.reached[stage] += by;
     addCount(this.byAgent, task.agent, by);
   }
@@ -144,7 +145,7 @@ export class Quorums {
     }
   }
 
-  /** Allots the wanted tasks of each changed quorum to its classes, in their fixed order. */
+  /** For each changed quorum, takes its old allotments out of the classes' counts, and adds new ones. */
   regrade(): void {
     for (const key of this.#changed) {
       const members = this.#members.get(key) as QuorumMembers;
@@ -153,18 +154,7 @@ export class Quorums {
       if (stake.isRollingOut && quorum === stake.service) this.rollingOut.add(key);
       else this.rollingOut.delete(key);
       addToClasses(members, -1);
-      let taken = 0;
-      members.allotted = [...members.byClass]
-        .sort(([one], [other]) => byPrecedence(one, other) || comparePaths(one.id, other.id))
-        .flatMap(([running, all]) => {
-          const count = Math.min(all, quorum.wanted - taken);
-          const exempt = Math.min(count, Math.max(0, quorum.exempt - taken));
-          taken += count;
-          return [
-            { running, grade: GRADE.exempt, count: exempt },
-            { running, grade: GRADE.essential, count: count - exempt },
-          ];
-        });
+      members.allotted = allot(quorum, members.byClass);
       const canSpareOne = members.tasks.size > quorum.wanted;
       const classes = canSpareOne ? [...members.byClass.keys()] : [];
       const spansPools = classes.some(({ pool }) => pool !== classes[0]?.pool);
@@ -176,21 +166,37 @@ export class Quorums {
     this.#changed.clear();
   }
 
-  /** A budget and a service may both need the same task. Takes back the second count of such tasks. */
+  /** If a budget needs 3 tasks of a class and a service 2, then 3 are needed, not 5. Subtracts the 2. */
   #subtractServices(budget: QuorumMembers | undefined): void {
     if (!budget?.services.size) return;
     const left = new Map<GradedClass, number>();
     for (const { running, count } of budget.allotted) addCount(left, running, count);
-    const allotted = [...budget.services.keys()]
+    const corrections = [...budget.services.keys()]
       .flatMap((key) => this.#members.get(key)?.allotted ?? [])
       .map(({ running, grade, count }) => {
         const twice = Math.min(count, left.get(running) ?? 0);
         addCount(left, running, -twice);
         return { running, grade, count: -twice };
       });
-    addToClasses({ allotted, sparing: [] }, 1);
-    budget.allotted = [...budget.allotted, ...allotted];
+    addToClasses({ allotted: corrections, sparing: [] }, 1);
+    budget.allotted = [...budget.allotted, ...corrections];
   }
+}
+
+/** Divides the tasks that a quorum wants among its classes, in their fixed order, the exempt ones first. */
+function allot(quorum: typeof NO_QUORUM, byClass: ReadonlyMap<GradedClass, number>): Allotment[] {
+  let taken = 0;
+  return [...byClass]
+    .sort(([one], [other]) => byPrecedence(one, other) || comparePaths(one.id, other.id))
+    .flatMap(([running, memberCount]) => {
+      const count = Math.min(memberCount, quorum.wanted - taken);
+      const exempt = Math.min(count, Math.max(0, quorum.exempt - taken));
+      taken += count;
+      return [
+        { running, grade: GRADE.exempt, count: exempt },
+        { running, grade: GRADE.essential, count: count - exempt },
+      ];
+    });
 }
 
 /** Adds what a quorum has allotted to the counts of its classes (1), or takes it back (-1). */

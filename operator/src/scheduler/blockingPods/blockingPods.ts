@@ -94,6 +94,10 @@ const STRAY_MS = 600_000;
 const MAX_STRAYS = 100;
 const MAX_NODES = 10_000;
 const CONCURRENT_WRITES = 8;
+const LATE =
+  'a blocking Pod is late, so Pods outside Mezzo may take the capacity of a replaced task';
+const REFUSED =
+  'a blocking Pod was refused, so Pods outside Mezzo may take the capacity of victims';
 
 export class BlockingPods implements Controller, HandOver {
   readonly name = 'standIn';
@@ -157,7 +161,7 @@ export class BlockingPods implements Controller, HandOver {
   };
 
   /**
-   * Like `protect`, for the hold that the kill reason on a replaced Pod has begun. It retries failed
+   * Like `protect`, for the successor of a Pod that is marked as replaced. It retries failed
    * writes until `MAX_PROTECT_MS` and never throws, so that blocking Pods cannot block an update.
    */
   readonly protectSuccessor = async (pod: Pod): Promise<void> => {
@@ -170,12 +174,7 @@ export class BlockingPods implements Controller, HandOver {
         sleep(clock, CHECK_MS, wait.signal).then(attempt),
       );
     const timeout = sleep(clock, MAX_PROTECT_MS, wait.signal).then(() =>
-      log.warn(
-        'a blocking Pod is late, so Pods outside Mezzo may take the capacity of a replaced task',
-        {
-          pod: old.key,
-        },
-      ),
+      log.warn(LATE, { pod: old.key }),
     );
     await Promise.race([attempt(), timeout]);
     wait.abort();
@@ -211,16 +210,21 @@ export class BlockingPods implements Controller, HandOver {
     const task = taskViewOf(pod);
     const pause = (ms: number) => sleep(clock, ms, signal).catch(() => undefined);
     const hasBlockingPods = () => world.pods.byIndex(BLOCKING_PODS, task.agent).length > 0;
-    if (hasBlockingPods() && pod.guest !== undefined) this.#metBlockingPod.add(pod);
-    if (hasBlockingPods() && this.#blockingPodOf(task) === undefined)
-      await this.#sync().catch(() => undefined);
+    const isGuest = pod.guest !== undefined;
+    if (hasBlockingPods() && isGuest) this.#metBlockingPod.add(pod);
+    const lacksOwnBlockingPod = hasBlockingPods() && this.#blockingPodOf(task) === undefined;
+    if (lacksOwnBlockingPod) await this.#sync().catch(() => undefined);
+    // For how long every blocking Pod of the node has only waited for a handover.
     let stalledMs = 0;
     while (hasBlockingPods() && !signal.aborted) {
-      if (pod.guest !== undefined && !isAsPlaced(world.pods.get(pod.metadata), pod)) return;
-      if (!this.#isHandoverRunning(task.agent)) {
+      const hasChangedSincePlaced = isGuest && !isAsPlaced(world.pods.get(pod.metadata), pod);
+      if (hasChangedSincePlaced) return;
+      const hasTurn = !this.#isHandoverRunning(task.agent);
+      if (hasTurn) {
         if (this.mustYield(pod)) return;
         stalledMs = this.#areAllAwaited(task.agent) ? stalledMs + POLL_MS : 0;
-        if (!this.#looksFull(task) || stalledMs > MAX_HANDOVER_MS) break;
+        const mayTakeOver = !this.#looksFull(task) || stalledMs > MAX_HANDOVER_MS;
+        if (mayTakeOver) break;
       }
       await pause(POLL_MS);
     }
@@ -261,10 +265,7 @@ export class BlockingPods implements Controller, HandOver {
     if (own !== undefined) await withdraw(this.#options.kube, own);
   }
 
-  /**
-   * Returns the blocking Pod from which the task takes over. It may have been made for another
-   * hold.
-   */
+  /** Returns the blocking Pod from which the task takes over. It may have been another hold's. */
   #blockingPodOf(task: TaskView): Pod | undefined {
     const here = this.#options.world.pods.byIndex(BLOCKING_PODS, task.agent);
     const key = holdKeyOf(task);
@@ -314,6 +315,7 @@ export class BlockingPods implements Controller, HandOver {
     const { missing, awaited, surplus } = decideBlockingPods(this.#gather());
     const due = clock.monotonicMs() < this.#retryAtMs ? [] : missing;
     // Create before deleting, so that a hold whose size or owner changes always has a blocking Pod.
+    // `tryEach` deletes even if a creation fails, unless the API server is overloaded.
     const steps = [
       () => tryEach(due, (request) => this.#create(request), CONCURRENT_WRITES),
       () => tryEach(surplus, (pod) => withdraw(kube, pod), CONCURRENT_WRITES),
@@ -325,12 +327,7 @@ export class BlockingPods implements Controller, HandOver {
       .catch((error: unknown) => {
         if (!isKubeError(error, 'forbidden', 'invalid', 'notFound', 'undecided')) throw error;
         this.#retryAtMs = clock.monotonicMs() + AFTER_REFUSAL_MS;
-        log.warn(
-          'a blocking Pod was refused, so Pods outside Mezzo may take the capacity of victims',
-          {
-            error: errorMessage(error),
-          },
-        );
+        log.warn(REFUSED, { error: errorMessage(error) });
       });
   }
 

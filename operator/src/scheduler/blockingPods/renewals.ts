@@ -27,10 +27,7 @@ export class Renewals {
     this.#options = options;
   }
 
-  /**
-   * Renews the blocking Pods that have been due for the longest. A failed write waits until it is
-   * due again.
-   */
+  /** Renews the Pods that have been due for the longest. A failed write waits until it is due again. */
   async renew(blockingPods: readonly Pod[]): Promise<void> {
     const { kube, clock } = this.#options;
     const nowMs = clock.monotonicMs();

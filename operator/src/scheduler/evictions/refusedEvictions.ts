@@ -51,9 +51,7 @@ export class RefusedEvictions {
     return answer && refusalCause(pod, answer);
   }
 
-  /**
-   * Returns the unexpired refusals. Returns the same object until a refusal is added or expires.
-   */
+  /** Returns the unexpired refusals, as the same object until a refusal is added or expires. */
   current(): EvictionRefusals {
     const nowMs = this.#clock.monotonicMs();
     for (const [uid, untilMs] of this.#untilMs) if (untilMs <= nowMs) this.#untilMs.delete(uid);

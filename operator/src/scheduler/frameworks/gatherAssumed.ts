@@ -29,9 +29,8 @@ interface Client {
 }
 
 /**
- * Guesses the task that a framework waits for if it has not named any in the call REQUEST, so that
- * Mezzo can make room for it. The task has the size `spec.taskSize`, or else that of the framework's
- * last task. It waits only in the pools in which the framework has not left such room unused.
+ * Returns the task that a framework without a REQUEST is assumed to wait for, so that Mezzo can make
+ * room for it. The task waits only in the pools in which the framework has not left such room unused.
  */
 export function gatherAssumed(
   { allocation }: FrameworkSources,
@@ -46,8 +45,7 @@ export function gatherAssumed(
     (pool) =>
       !hasGivenUpIn(history.backOff, pool) &&
       !history.hasLeftUnused(pool, size) &&
-      // A task of a stated size need not fit in the pool yet, because an autoscaler may add a node
-      // for it.
+      // A task of a stated size need not fit yet, because an autoscaler may add a node for it.
       (stated !== undefined || fits(size, totalsIn(totals, pool).total)),
   );
   if (pools.length === 0) return undefined;

@@ -134,17 +134,13 @@ export function groupOfNeed(
   world: Pick<World, 'budgets'>,
   { object, member }: Subscriber,
   { role, revocable, agent, pools, source, ...need }: Need,
-  {
-    added,
-    claims,
-  }: { readonly added: Resources; readonly claims: TaskGroup['constraints'] | undefined },
+  { added, claims }: { added: Resources; claims: TaskGroup['constraints'] | undefined },
 ): TaskGroup {
   const tier = isEmpty(revocable) ? frameworkTierOf(object) : 'revocable';
   const placement = (templatePlacement(object, templateOf(object, need)) ??
     templatePlacement(object, undefined)) as PodPlacement;
   const size = add(need.resources, added);
-  // A framework can set minimum sizes for its offers. Less room than that would be held, but never
-  // offered.
+  // A framework can set minimum sizes for its offers. Less room would be held, but never offered.
   const minimums = tier === 'revocable' ? [] : (member?.minAllocatableByRole?.[role] ?? []);
   const minimum = minimums.find((least) => fits(least, size)) ?? minimums[0] ?? {};
   const devices = Object.keys(size).some(isDevice) ? [ANY_DEVICE] : [];

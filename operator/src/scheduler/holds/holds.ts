@@ -230,10 +230,7 @@ export class Holds {
     return new Set(changed.map(({ target }) => target.role));
   }
 
-  /**
-   * Sets the states of holds that a pass is about to create. The next call of `judge` replaces
-   * these states.
-   */
+  /** Sets the states of holds that a pass is about to create, until the next call of `judge`. */
   expect(verdicts: readonly Verdict[]): void {
     this.#version += 1;
     for (const { target, state } of verdicts) {
@@ -270,8 +267,10 @@ export class Holds {
       const read = () => [workloads.get(jobKey)?.isBlocked];
       // `SuccessorHolds` is told of each change of a workload, so its holds need no poll.
       const isOfSuccessor = purpose.takesOver !== undefined;
-      const values = isOfSuccessor ? read() : entryOf(polledByJob, jobKey, () => table.poll(read));
-      return values[0] === true;
+      const [blocked] = isOfSuccessor
+        ? read()
+        : entryOf(polledByJob, jobKey, () => table.poll(read));
+      return blocked === true;
     };
     // A framework's task leaves its pending tasks in the same step as it is launched.
     const isAwaited = ({ jobKey, instance }: HoldRequest) =>

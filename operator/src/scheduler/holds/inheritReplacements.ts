@@ -1,8 +1,7 @@
 /**
- * When a task of a service stops, Mezzo keeps its room and quota for its successor, and records
- * that in memory as a `Replacement`. A new leader rebuilds these records here. It cannot know all
- * that the former leader did, so where in doubt it assumes that the room or quota went to other
- * work.
+ * A `Replacement` is the leader's record in memory of a stopped task whose room and quota are kept
+ * for its successor. A new leader rebuilds these records here. Where it cannot know what the former
+ * leader did, it assumes that the room or quota went to other work.
  */
 
 import { isWithin } from '../../../../common/model/rolePaths.ts';
@@ -50,19 +49,22 @@ function inheritStored(replacements: Replacements, { world, clock }: Replacement
   const stored = world.podSets.list().flatMap(oldTasksIn);
   for (const { jobKey, old } of stored)
     storedKeys.set(old.pod.metadata.uid, { jobKey, instance: old.instance });
-  const seen = all.list().filter(({ replacement }) => replacement.old.pod.guest !== undefined);
-  for (const entry of seen) all.delete(entry);
-  for (const { replacement } of seen) {
+  // Take the observed replacements out, and put back those that still hold, under their stored keys.
+  const observed = all.list().filter(({ replacement }) => replacement.old.pod.guest !== undefined);
+  for (const entry of observed) all.delete(entry);
+  for (const { replacement } of observed) {
     const { jobKey, old, cause, stoppedMs } = replacement;
     // A Pod that still exists is read again from the cache.
     if (!isGone(world, old)) continue;
     const { holdMs } = ownerKindOf(old.pod.guest?.owner).succession;
     const isRecent =
       clock.monotonicMs() - stoppedMs < holdMs && world.pods.byIndex('podSet', jobKey).length > 0;
-    const key = storedKeys.get(old.pod.metadata.uid);
-    if (!isRecent || (CAUSES[cause].isEvicted && key)) continue;
-    all.add(key ? renumbered(replacement, key) : replacement);
+    const storedKey = storedKeys.get(old.pod.metadata.uid);
+    const isStoredEviction = CAUSES[cause].isEvicted && storedKey !== undefined;
+    if (!isRecent || isStoredEviction) continue;
+    all.add(storedKey ? renumbered(replacement, storedKey) : replacement);
   }
+  // The stored records fill the instances that are left.
   for (const { jobKey, old, cause = '' } of stored)
     if (!all.get({ jobKey, instance: old.instance }))
       replacements.begin({ jobKey, old, successor: old, cause: isCause(cause) ? cause : 'update' });
@@ -109,16 +111,16 @@ function markLapsed(all: ReplacementTable, pods: Pod[], world: World) {
     .flatMap((pod) => chargedTaskOf(pod) ?? [])
     .filter(({ terminal }) => !terminal);
   // A guest that has started and left again passes the quota to its successor, so it counts too.
-  const left = entries.map((each) => each.replacement.old).filter(({ pod }) => pod.guest);
-  const starts = [...lastStartsByRole([...live, ...left])];
+  const oldGuests = entries.map((each) => each.replacement.old).filter(({ pod }) => pod.guest);
+  const starts = [...lastStartsByRole([...live, ...oldGuests])];
   for (const entry of entries) {
     const { old, stoppedAtMs } = entry.replacement;
     const endedAtMs = endOf(old) ?? (isGone(world, old) ? stoppedAtMs : 0);
+    const hasEnded = old.terminal || isGone(world, old);
+    const hasStartSince = (quotaRole: string): boolean =>
+      starts.some(([role, atMs]) => isWithin(role, quotaRole) && atMs >= endedAtMs);
     const hasLapsed =
-      (old.terminal || isGone(world, old)) &&
-      quotasOver(world, old.role).some(({ spec }) =>
-        starts.some(([other, atMs]) => isWithin(other, spec.role) && atMs >= endedAtMs),
-      );
+      hasEnded && quotasOver(world, old.role).some(({ spec }) => hasStartSince(spec.role));
     all.update(entry, { ...entry.replacement, hasLapsed });
   }
 }

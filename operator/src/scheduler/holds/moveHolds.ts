@@ -10,9 +10,8 @@ import type { PlannedRoom } from './assumedHolds.ts';
 import type { HoldRequest, HoldSource } from './holdBook.ts';
 
 /**
- * A *move* replaces a running task on another agent, to make room for a waiting instance. This
- * source holds the room for the replacement, and `preemptionHolds` holds the room that the task
- * leaves. Each request is cached as a row, until its `inputs` or one of its `topics` change.
+ * Holds the room to which a task moves. `preemptionHolds` holds the room that the task leaves.
+ * Each request is cached as a row, until its `inputs` or one of its `topics` change.
  */
 export const moveHolds = (options: WorkloadSources): HoldSource => ({
   addTo(book) {

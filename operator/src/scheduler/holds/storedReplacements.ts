@@ -1,7 +1,6 @@
 /**
- * The Pod of a deleted guest may disappear before its successor runs. Mezzo cannot keep that Pod,
- * so it records the deleted guest in the PodSet's `status.successors`. A new leader reads these
- * records.
+ * The Pod of a deleted guest may disappear before its successor runs. So Mezzo records the guest in
+ * the PodSet's `status.successors`, where a new leader finds it.
  */
 
 import type { z } from 'zod';

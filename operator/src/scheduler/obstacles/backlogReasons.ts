@@ -16,9 +16,8 @@ interface Options {
 }
 
 /**
- * Explains why the workloads far back in a *backlog*, a queue of equal workloads, wait. Only its
- * first `FRONT` members get a report of their own. The others share one reason, which follows from
- * the *obstacles* of the first member, the *head*: a limit, too little room, and so on.
+ * Explains why the workloads behind the front of a backlog wait. They share one reason, which follows
+ * from the *obstacles* of the first member, the *head*: a limit, too little room, and so on.
  *
  * The reason has no figures, and names all recent obstacles as alternatives. So it stays true while
  * tasks start and end, and thousands of statuses need not be written again.
@@ -57,10 +56,7 @@ export class BacklogReasons {
         for (const { key } of backlog.members.slice(FRONT)) workloads.get(key)?.requestReport();
   }
 
-  /**
-   * Notes the head's present obstacle, and forgets the old ones. Returns true if the reason has
-   * changed.
-   */
+  /** Notes the head's present obstacle, and forgets old ones. True if the reason has changed. */
   #examine(backlog: Backlog): boolean {
     const { obstacles } = this.#options;
     const met = this.#metBy(backlog);

@@ -46,7 +46,7 @@ export class ChangeLog<T> {
   /** Yields the agents that have changed after the version. */
   *since(version: number): Generator<Change<T>> {
     const order = this.#order;
-    // Versions are distinct, so the earlier entries cannot be new enough.
+    // Each change has a version of its own, so 3 versions later only the last 3 entries can be new.
     const first = Math.max(0, order.length - (this.version - version));
     for (let at = first; at < order.length; at += 1) {
       const change = order[at] as Change<T>;
@@ -67,35 +67,33 @@ export class ChangeLog<T> {
 export interface Question<T> {
   readonly log: ChangeLog<T>;
   readonly passes: (value: T) => boolean;
-  /**
-   * Sums up all that `passes` reads apart from the agent's value. If it changes, all agents are
-   * tested again.
-   */
+  /** Describes the other inputs of `passes`. If the text changes, all agents are tested again. */
   readonly stamp?: () => string;
-  /**
-   * A shortcut: an agent passes only if `needed` fits in its `roomOf`. That function's identity is a
-   * cache key.
-   */
+  /** A shortcut: an agent passes only if `needed` fits in its room. `roomOf` is a cache key. */
   readonly bound?: { readonly needed: Resources; readonly roomOf: RoomOf<T> } | undefined;
 }
+
+const BEFORE_ALL_CHANGES = 0;
 
 /** The state of one repeated question. While one agent passes, no other is tested. */
 export class AgentSearch {
   /** The agents whose last change has at most this version have failed, except for `#passed`. */
-  #version = 0;
+  #version = BEFORE_ALL_CHANGES;
   #stamp: string | undefined;
   #passed: AgentId | undefined;
 
   finds<T>({ log, passes, stamp: readStamp, bound }: Question<T>): boolean {
-    const known = this.#passed === undefined ? undefined : log.get(this.#passed);
-    if (known !== undefined && passes(known)) return true;
+    const lastPassed = this.#passed === undefined ? undefined : log.get(this.#passed);
+    if (lastPassed !== undefined && passes(lastPassed)) return true;
     const stamp = readStamp?.();
-    const from = stamp === this.#stamp ? this.#version : 0;
-    const hasFailedBefore = from > 0 && this.#passed === undefined;
+    const isSameTest = stamp === this.#stamp;
+    const from = isSameTest ? this.#version : BEFORE_ALL_CHANGES;
+    const hadAllFailed = from !== BEFORE_ALL_CHANGES && this.#passed === undefined;
+    // Record that all agents fail. The loop corrects this if it finds one that passes.
     this.#stamp = stamp;
     this.#version = log.version;
     this.#passed = undefined;
-    if (hasFailedBefore && bound && !fits(bound.needed, log.largestSince(from, bound.roomOf)))
+    if (hadAllFailed && bound && !fits(bound.needed, log.largestSince(from, bound.roomOf)))
       return false;
     for (const change of log.since(from)) {
       if (!passes(change.value)) continue;

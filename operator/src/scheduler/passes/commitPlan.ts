@@ -32,11 +32,11 @@ export async function commitPlan(tools: PlanTools, pass: Pass, plan: Plan): Prom
   // With a hold, the workload is no longer equal to the others with which it has waited.
   tools.scheduler.backlogs.leave(rooms[0].jobKey);
   // All victims count against the limit of reclaims per minute, until it is known which are stored.
-  const uncount = pace.note(reclaimedBy(plan.planned));
+  const withdrawEstimate = pace.note(reclaimedBy(plan.planned));
   pass.dropState();
   return await openPlans.track(plan, rooms, async (isValid) => {
     const storing = holds.assumed.during(rooms, () => checkAndStore(tools, plan, isValid));
-    const committed = await pass.call(storing.finally(uncount));
+    const committed = await pass.call(storing.finally(withdrawEstimate));
     pace.note(reclaimedBy(committed.stored));
     if (plan.onStored && committed.stored.length > 0)
       await pass.call(plan.onStored(committed.stored));
@@ -55,18 +55,18 @@ async function checkAndStore(
   isValid: Promise<boolean>,
 ): Promise<Committed> {
   const { workloads, clock } = tools;
-  const { planned, state, isWhole } = plan;
+  const { planned, state, isWhole: isGang } = plan;
   const jobKey = planned[0]?.task.group.jobKey ?? '';
   const { agreed, refusal } =
-    isWhole || planned.some(needsRecord)
+    isGang || planned.some(needsRecord)
       ? await askServer(tools, jobKey, planned)
       : { agreed: planned };
-  const minAgreed = isWhole ? planned.length : 1;
+  const minAgreed = isGang ? planned.length : 1;
   if (agreed.length < minAgreed) return { stored: [], refusal };
   if (!(await isValid)) return { stored: [], isOutdated: true };
   const workload = workloads.get(jobKey);
   if (workload === undefined) return { stored: [] };
-  const maxRecords = isWhole
+  const maxRecords = isGang
     ? MAX_OPEN - workload.records.preemptions.filter(isOpen).length
     : Infinity;
   const recorded = inFewRecords(agreed.filter(needsRecord), maxRecords);
@@ -74,16 +74,16 @@ async function checkAndStore(
     const size = `the gang needs more than ${maxRecords} records of ${MAX_VICTIMS} victims`;
     return { stored: [], refusal: `by its size: ${size}` };
   }
-  expectHolds(tools, recorded, isWhole);
-  const gathering = isWhole ? startingGang(planned, clock.nowMs()) : undefined;
+  expectHolds(tools, recorded, isGang);
+  const gathering = isGang ? startingGang(planned, clock.nowMs()) : undefined;
   if (gathering || recorded.length > 0)
     await storeRecords(tools, workload, { planned: recorded, state }, gathering);
   const unrecorded = agreed.filter((entry) => !needsRecord(entry));
   // The other members of a gang get their holds from `status.gathering`.
-  if (!isWhole) holdComingRoom(tools, unrecorded);
+  if (!isGang) holdComingRoom(tools, unrecorded);
   tools.rescind(agreed.flatMap((entry) => entry.plan.rescind));
   tools.nudge(workload.role);
-  if (isWhole) await dropTakenPlaces(tools, plan, jobKey);
+  if (isGang) await dropTakenPlaces(tools, plan, jobKey);
   return { stored: agreed, refusal };
 }
 
@@ -115,11 +115,11 @@ export function holdComingRoom(tools: PlanTools, planned: readonly PlannedTask[]
 }
 
 /** Sets the state in which the new holds begin. A task need not wait for a pass to make its hold usable. */
-function expectHolds(tools: PlanTools, planned: readonly PlannedTask[], isWhole = false): void {
+function expectHolds(tools: PlanTools, planned: readonly PlannedTask[], isGang = false): void {
   tools.holds.expect(
     planned.map((entry) => ({
       target: requestFor(tools, entry),
-      state: isWhole || entry.old || entry.plan.awaitsQuota ? 'waiting' : 'usable',
+      state: isGang || entry.old || entry.plan.awaitsQuota ? 'waiting' : 'usable',
     })),
   );
 }

@@ -15,9 +15,9 @@ import { asksToPreempt, preemptForUpdate } from './proposeVictims.ts';
 import { type SearchParts, searchForGroup } from './searchForGroup.ts';
 
 /**
- * A pass serves the tiers in this order. One *visit* is the work of examining one agent or task.
- * `maxVisits` keeps the pass short, and keeps one tier from starving the next. Searches that lead
- * to plans have `MAX_GROUP_VISITS` more, so many jobs are served as fast as one with many instances.
+ * A pass serves the tiers in this order. `maxVisits` keeps the pass short, and keeps one tier from
+ * starving the next. The visits of searches that lead to plans are added to that limit, up to
+ * `MAX_GROUP_VISITS`, so that many jobs are served as fast as one with many instances.
  */
 const TIERS = [
   { tier: 'production', maxVisits: 150_000 },
@@ -49,8 +49,9 @@ interface Parts extends SearchParts {
  */
 export class Searches {
   readonly #parts: Parts;
-  /** What the searches so far have left to do. See `FollowUp`. */
+  /** The keys of the workloads that have reached the front of their backlog during this pass. */
   readonly #movedUp: string[] = [];
+  /** The groups whose search has failed, but may succeed once reclaim's delay is over. */
   readonly #delayed: Contender[] = [];
 
   constructor(parts: Parts) {
@@ -64,7 +65,8 @@ export class Searches {
     tools.scheduler.nextInLine.noteHolds(() => tools.holds.list());
     await this.#holdComingRoom(scope);
     const dueByTier = Map.groupBy(this.#due(scope), ({ tasks }) => tasks[0].group.tier);
-    if (!roles) order.beginPass();
+    const isForAllRoles = roles === undefined;
+    if (isForAllRoles) order.beginPass();
     for (const limits of TIERS) {
       const { tier } = limits;
       const budget = { ...limits, visits: 0, visitsWithPlans: 0 };
@@ -93,7 +95,8 @@ export class Searches {
   #isDue(contender: Contender, version: number, hasOffers: boolean): boolean {
     const { tools, outcomes, stillBroken } = this.#parts;
     const outcome = outcomes.validFor(contender);
-    if (outcome?.version === version && !(outcome.awaitsOffers && hasOffers)) return false;
+    const isCurrent = outcome?.version === version && !(outcome.awaitsOffers && hasOffers);
+    if (isCurrent) return false;
     const { jobKey } = contender.tasks[0].group;
     if (stillBroken.has(jobKey)) return false;
     // A workload whose Pod the API server has rejected evicts nothing before its next try.
@@ -119,7 +122,8 @@ export class Searches {
     const { world, clock, holds, workloads, openPlans } = tools;
     const requests = holds.requests();
     const victimsOfHolds = new Set(requests.flatMap(({ victims }) => victims));
-    if (leavingTasks(world, clock.nowMs()).every((task) => victimsOfHolds.has(task))) return;
+    const isAllHeld = leavingTasks(world, clock.nowMs()).every((task) => victimsOfHolds.has(task));
+    if (isAllHeld) return;
     const withOwnRoom = new Set([
       ...requests.flatMap((request) => (isWhole(request) ? [] : request.jobKey)),
       ...workloads.accumulating().map(({ key }) => key),
@@ -130,7 +134,7 @@ export class Searches {
         !outcomes.hopeless.get(searchKeyOf(rival)) && !openPlans.has(rival.tasks[0].group.jobKey),
     );
     if (rivals.length === 0) return;
-    // The division changes the forecast, so it gets one of its own.
+    // `divideComingRoom` changes its forecast, so it must not use that of the pass.
     const state = gatherPreemption(tools);
     const queues = [...rivals.map(({ tasks }) => tasks), ...preemptingBehind(tools, rivals)];
     const needHolds = divideComingRoom(state, queues, tools).filter(({ plan }) => plan.awaitsTasks);
@@ -160,11 +164,12 @@ export class Searches {
     let lastHadPlan = false;
     for (const contender of order.sort(due, budget.tier)) {
       const maxVisits = budget.maxVisits + Math.min(budget.visitsWithPlans, MAX_GROUP_VISITS);
-      if (budget.visits + pass.visits - visitsAtStart >= maxVisits) {
+      const spent = budget.visits + pass.visits - visitsAtStart;
+      if (spent >= maxVisits) {
         order.noteCutOff(budget.tier);
         break;
       }
-      // Such a group counts as searched, so that it overtakes no other once its obstacle is gone.
+      // A hopeless group counts as searched, or it would overtake others once its obstacle is gone.
       if (outcomes.isStillHopeless(contender)) {
         order.noteSearch(contender);
         continue;

@@ -20,6 +20,6 @@ export function substituteFor(
   const { uid = '', tier = 'preemptible', priority = 0, pending } = workloads.get(jobKey) ?? {};
   const old = victims.find((task) => task.jobKey === jobKey);
   const rules = old && { placement: seenPodOf(old.pod).placement };
-  const model = pending?.[0]?.task.group ?? { jobUid: uid, constraints: [], ...rules };
-  return { ...model, jobKey, role, tier, priority, resources, revocable: NO_RESOURCES };
+  const template = pending?.[0]?.task.group ?? { jobUid: uid, constraints: [], ...rules };
+  return { ...template, jobKey, role, tier, priority, resources, revocable: NO_RESOURCES };
 }

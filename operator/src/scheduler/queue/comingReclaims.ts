@@ -62,8 +62,7 @@ export class ComingReclaims {
 
   /**
    * Forgets the reclaims that were due when a pass began at `nowMs`, and those whose group no longer
-   * waits. Call it after the pass has searched for victims, so that holds protect the room from then
-   * on.
+   * waits. Call it after the pass has searched, so that holds protect the room from then on.
    */
   prune(nowMs: number, isWaiting: (queue: string) => boolean): void {
     for (const [agent, period] of this.#periods) {

@@ -18,10 +18,8 @@ import { revisionOf } from '../holds/storedReplacements.ts';
 const MAX_TRIAL_MS = 5_000;
 
 /**
- * Returns the functions that the scheduler needs to choose agents. They look up an agent's
- * attributes, the agents that run a job's tasks, and the agents that have refused a job's tasks.
- * Each function reads the caches when it is called. `launching` holds the tasks whose Pods are
- * still being created.
+ * Returns the lookups by which the scheduler chooses agents. Each reads the caches when it is called.
+ * `launching` has the tasks whose Pods are still being created.
  */
 export function gatherJobAgents(
   { nodes, agents, pods }: World,

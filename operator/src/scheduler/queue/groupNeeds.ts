@@ -1,7 +1,7 @@
 /**
  * Builds keys that are equal for interchangeable waiting tasks, so that one search can answer for
  * them all. Example: 5,000 AdhocJobs from one template differ only in name and age. They get one key,
- * and form one *backlog*, of which the scheduler examines only the first few.
+ * and form one backlog.
  */
 
 import type { TaskGroup } from '../../../../common/model/job.ts';

@@ -16,7 +16,7 @@ interface Options {
   readonly isPlaced: (task: PendingTask) => boolean;
   /** Returns the share of each job. A role with `jobOrder: fair` sorts its jobs by share. */
   readonly jobShares: () => JobShares;
-  /** See `gatherBacklogKey`. */
+  /** Returns a key that equal workloads share. */
   readonly backlogKeyOf: (demands: readonly Demand[]) => string | undefined;
   /** The queue calls this function when a back-off ends, or a workload reaches the front of its backlog. */
   readonly onDue: () => void;
@@ -28,9 +28,8 @@ interface Options {
  * sets `Demand.notBeforeMs`, or the API server has refused the task's Pod.
  */
 export class PendingQueue {
-  /** A *line* is the pending tasks of one task group. Only the tasks in lines are tried. */
+  /** Only the tasks in lines are tried. A workload behind the front of its backlog has no line. */
   readonly lines = new Lines();
-  /** A *backlog* is a list of equal workloads. Those behind its first few, the *front*, have no line. */
   readonly backlogs = new Backlogs({
     keyOf: (demands) => {
       const key = this.#options.backlogKeyOf(demands);
@@ -123,10 +122,7 @@ export class PendingQueue {
     return (demand) => !isPlaced(demand.task) && this.rejections.dueMs(demand) <= nowMs;
   }
 
-  /**
-   * Makes sure that the back-off timer fires no later than the next end of a back-off among the
-   * given tasks.
-   */
+  /** Makes the timer fire no later than the next end of a back-off among these tasks. */
   #setTimerFor(demands: readonly Demand[]): void {
     const { clock, onDue } = this.#options;
     const nowMs = clock.nowMs();

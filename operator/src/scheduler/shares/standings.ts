@@ -28,13 +28,13 @@ export interface IndexSources extends Pick<SchedulerTools, 'world' | 'clock' | '
 
 /**
  * Returns a function that gives a running task's *standing*: the role, tier, priority and gang by
- * which it is ranked for eviction. They are read from the task's workload, so a change there applies
- * at once, even to running tasks. However, a running task never moves into or out of the tier
- * `revocable`, and `TierChanges` must grant any other move.
+ * which it is ranked for eviction. A job's task follows the job's present priority and gang at once,
+ * but keeps its role. It follows a new tier only if `TierChanges` grants that, and never into or out
+ * of the tier `revocable`.
  */
 export function standingsIn({ world, workloads }: IndexSources): (task: TaskView) => Standing {
   const byJob = new Map<string, Standing | undefined>();
-  const ofJob = (jobKey: string, jobUid: string): Standing | undefined => {
+  const readJob = (jobKey: string, jobUid: string): Standing | undefined => {
     const workload = workloads.get(jobKey);
     if (workload?.uid !== jobUid) return undefined;
     // A new leader does not know whether a PodSet is a gang until it has read the PodSet's Pods.
@@ -44,14 +44,11 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
   };
   return (task) => {
     const { pod, key, jobKey, jobUid, role, tier, priority } = task;
-    let job = jobUid === undefined ? undefined : byJob.get(jobUid);
-    if (job === undefined && jobKey !== undefined && jobUid !== undefined && !byJob.has(jobUid)) {
-      job = ofJob(jobKey, jobUid);
-      byJob.set(jobUid, job);
-    }
+    const isOfJob = jobKey !== undefined && jobUid !== undefined;
+    if (isOfJob && !byJob.has(jobUid)) byJob.set(jobUid, readJob(jobKey, jobUid));
+    const job = jobUid === undefined ? undefined : byJob.get(jobUid);
     if (job === undefined) {
-      // A new leader may not have read the PodSet of a gang yet, so take the gang's size from the
-      // Pod.
+      // Only the Pod's own terms are known. They include the size of a gang that expects no children.
       const { size, childResources } = pod.guest?.gang ?? {};
       const gang = size && !childResources ? { gang: { minCount: size } } : {};
       return { role, tier, priority, ...gang };
@@ -66,15 +63,11 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
         priority,
         dependants: pod.guest.ownsPods ? dependantsOf(world, key) : 0,
       };
-    const keepsTier =
-      job.tier === tier ||
-      tier === 'revocable' ||
-      job.tier === 'revocable' ||
-      !tierChangesOf({ world, workloads }).grants(task, job.tier);
-    const presentTier = keepsTier ? tier : job.tier;
-    return job.role === role && job.tier === presentTier
-      ? job
-      : { ...job, role, tier: presentTier };
+    const mayChangeTier = job.tier !== tier && tier !== 'revocable' && job.tier !== 'revocable';
+    const changesTier = mayChangeTier && tierChangesOf({ world, workloads }).grants(task, job.tier);
+    const presentTier = changesTier ? job.tier : tier;
+    const isLikeJob = job.role === role && job.tier === presentTier;
+    return isLikeJob ? job : { ...job, role, tier: presentTier };
   };
 }
 

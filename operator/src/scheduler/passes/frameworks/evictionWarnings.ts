@@ -11,10 +11,7 @@ type Sources = Pick<SchedulerTools, 'world' | 'workloads' | 'clock'>;
 
 export const WARNING_MS = 30_000;
 
-/**
- * Returns the time between a victim's warning and its eviction. Only reclaimed tasks of external
- * frameworks get a warning.
- */
+/** The time between a victim's warning and its eviction. Only frameworks are warned, of reclaim. */
 export const warningMsOf = (rule: string, { framework }: TaskView): number =>
   rule.startsWith('Reclaim') && framework !== JOBS_FRAMEWORK ? WARNING_MS : 0;
 
