@@ -33,8 +33,7 @@ const secondsOf = (ms: number): number => Math.floor(ms / 1000);
  * leaves out the Pods that are older than their namespace's label `mezzo.dev/admit`, and those that
  * a former leader has checked. Otherwise adding the label, or lowering a Quota, would stop running
  * Pods. A ConfigMap passes the times on to the next leader.
- * Guarantees: if the ConfigMap is missing or damaged, as at an upgrade, all present Pods count as
- * older.
+ * Guarantees: if the ConfigMap is missing or damaged, all present Pods count as older than the label.
  */
 export class CheckedTimes {
   readonly #options: Options;
@@ -86,11 +85,12 @@ export class CheckedTimes {
     if (this.#times === undefined) return;
     const unfinishedIn = Map.groupBy(unfinished.filter(isUnadmitted), (pod) => this.#timesOf(pod));
     const entries = Array.from(this.#times, ([uid, times]) => {
-      const until = (unfinishedIn.get(times) ?? []).reduce(
+      // Stop one second before the first unfinished Pod was bound.
+      const checkedUntil = (unfinishedIn.get(times) ?? []).reduce(
         (first, pod) => Math.min(first, secondsOf(boundMsOf(pod)) - 1),
         times.latest,
       );
-      return [uid, [times.since, Math.max(times.checked, until)]] as const;
+      return [uid, [times.since, Math.max(times.checked, checkedUntil)]] as const;
     });
     const text = JSON.stringify(Object.fromEntries(entries));
     this.isSaved = text === this.#written;

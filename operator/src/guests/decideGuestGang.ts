@@ -16,9 +16,7 @@ import type { GuestPod, Members } from './rules/members.ts';
 
 /** How long a part of a gang may run while members wait, unless the Pods name a time-out. */
 export const INCOMPLETE_MS = 60_000;
-/**
- * Replaces `INCOMPLETE_MS` while evicting the gang would help nobody. A drained node may come back.
- */
+/** Replaces `INCOMPLETE_MS` while evicting the gang would help nobody. A drained node may come back. */
 export const UNCONTESTED_MS = 1_800_000;
 /** How long a new leader tries to start the waiting members before it evicts the others. */
 const NEW_LEADER_MS = 15_000;
@@ -74,39 +72,37 @@ interface Incomplete {
   readonly untilMs: number;
   /** True while `UNCONTESTED_MS` applies. `untilMs` moves closer once the eviction would help. */
   readonly isExtended: boolean;
-  /**
-   * The members to evict at `untilMs`. Empty if any of them is protected, or after `STOPPING_MS`.
-   */
+  /** The members to evict at `untilMs`. Empty if any of them is protected, or after `STOPPING_MS`. */
   readonly victims: readonly GuestPod[];
   readonly isStopping: boolean;
 }
 
 /**
- * A *gang* is a set of Pods that are useful only together, such as those of a training job. This
- * function derives the gang of a PodSet from its Pods: how many members it needs, and how many do
- * not exist yet. If it has started with too few, the plan says when to evict them, because they
- * hold room without working. Returns undefined if the Pods are no gang.
+ * Derives the gang of a PodSet from its Pods: how many members it needs, and how many do not exist yet.
+ * If it has started with too few, the plan says when to evict them, because they hold room without
+ * working. Returns undefined if the Pods are no gang.
  */
 export function decideGuestGang(facts: GuestGangFacts): GuestGangPlan | undefined {
   const { members, nowMs } = facts;
   const { gated, staying } = members;
   const head = [...gated, ...staying].find(({ guest }) => guest.gang !== undefined);
   if (head?.guest.gang === undefined) return undefined;
-  const { childResources, timeoutMs, parts: declared } = head.guest.gang;
+  const { childResources, timeoutMs, parts: declaredParts } = head.guest.gang;
   const parts = decideParts(head, head.guest.gang, members);
   const gang = schedulerGang(head.guest.gang, parts);
   // A leader whose workers are all optional is a gang too, because they end with it.
   const startsTogether = gang.minCount >= (gang.needsEachPart ? 1 : 2);
   const isForming = staying.length === 0;
   // Once enough members have finished, further Pods start alone, but in the domain of those that run.
-  if (!startsTogether && (isForming || gang.topologyKey === undefined)) return undefined;
+  const followsDomain = !isForming && gang.topologyKey !== undefined;
+  if (!startsTogether && !followsDomain) return undefined;
   const startMs = staying.reduce(
     (first, { guest }) => Math.min(first, guest.admittedAtMs ?? 0),
     nowMs,
   );
   // A parent that creates the other members itself forms a gang with them only until it starts.
   const hasStartedParent = !isForming && childResources !== undefined;
-  const holdMs = timeoutMs ?? (declared ? LATER_PART_MS : DEFAULT_GANG_TIMEOUT_SECONDS * 1000);
+  const holdMs = timeoutMs ?? (declaredParts ? LATER_PART_MS : DEFAULT_GANG_TIMEOUT_SECONDS * 1000);
   const plan = {
     head,
     gang: startsTogether && !hasStartedParent ? gang : undefined,
@@ -145,18 +141,20 @@ function decideStarted(facts: GuestGangFacts, plan: GuestGangPlan): GuestGangPla
   const victims = facts.victims();
   const spared = placed.filter(({ metadata }) => !victims.has(metadata.uid));
   const lacking = countLacking(plan, placed);
-  if (countLacking(plan, spared) > lacking) return { ...plan, isPreempted: true };
+  const isPreempted = countLacking(plan, spared) > lacking;
+  if (isPreempted) return { ...plan, isPreempted };
   if (lacking === 0) return plan;
   const unbound = staying.find(isUnschedulable);
   // A member that its controller replaces leaves its room to the successor.
   const replaced = members.leaving.filter((pod) => !disruptionTargetOf(pod));
-  const coming = new Set([...replaced, ...facts.vacated].map(({ metadata }) => metadata.name));
+  const leavingRoom = new Set([...replaced, ...facts.vacated].map(({ metadata }) => metadata.name));
   for (const pod of members.leaving)
-    if (isStuckTerminating(pod, nowMs)) coming.delete(pod.metadata.name);
-  const hasRoomForLacking = facts.promised + coming.size >= lacking;
+    if (isStuckTerminating(pod, nowMs)) leavingRoom.delete(pod.metadata.name);
+  const hasRoomForLacking = facts.promised + leavingRoom.size >= lacking;
   const hasWaitingMembers = countLacking(plan, [...staying, ...gated]) < lacking;
   const loss = decideGangLoss(facts.preempted, staying.map(taskViewOf));
-  if (hasRoomForLacking || (!hasWaitingMembers && !loss)) return { ...plan, unbound };
+  const isStranded = !hasRoomForLacking && (hasWaitingMembers || loss !== undefined);
+  if (!isStranded) return { ...plan, unbound };
   return { ...plan, unbound, incomplete: decideIncomplete(facts, plan, { placed, loss }) };
 }
 
@@ -179,13 +177,14 @@ function decideIncomplete(
   const { timeoutMs } = plan.head.guest.gang ?? {};
   const hasFixedTime = loss !== undefined || timeoutMs !== undefined || timedOutAtMs !== undefined;
   const isExtended = !hasFixedTime && !facts.wouldLetStart(placed);
-  const dueMs = sinceMs + (isExtended ? UNCONTESTED_MS : (timeoutMs ?? INCOMPLETE_MS));
-  // If other work begins to wait after ten minutes, `dueMs` jumps into the past. The time-out then
-  // ends now, so that the evictions still get their `STOPPING_MS`.
-  const timeoutAtMs = timedOutAtMs ?? Math.max(dueMs, leadsSinceMs + NEW_LEADER_MS, nowMs);
+  const allowedMs = isExtended ? UNCONTESTED_MS : (timeoutMs ?? INCOMPLETE_MS);
+  // `allowedMs` drops from 30 minutes to 1 when other work begins to wait. The time-out must not move
+  // into the past then, or the evictions would not get their `STOPPING_MS`.
+  const earliestMs = Math.max(leadsSinceMs + NEW_LEADER_MS, nowMs);
+  const timeoutAtMs = timedOutAtMs ?? Math.max(sinceMs + allowedMs, earliestMs);
   const untilMs = loss ? Math.max(sinceMs, parseTime(loss.at), leadsSinceMs) : timeoutAtMs;
-  const victims =
-    mayEvictAll(placed, facts.budgets()) && nowMs < untilMs + STOPPING_MS ? placed : [];
+  const mayEvict = mayEvictAll(placed, facts.budgets()) && nowMs < untilMs + STOPPING_MS;
+  const victims = mayEvict ? placed : [];
   const isStopping = victims.length > 0 && nowMs >= untilMs;
   return { loss, sinceMs, untilMs, isExtended, victims, isStopping };
 }

@@ -86,7 +86,7 @@ export function decideMembership(
     SHARED_SETTINGS.map((key) => [key, firstSetting(parts, key)]),
   );
   settings[GUEST_SETTING.topologyKey] ??= gang.topologyKey;
-  const name = [owner.kind, owner.name, gang.id || []].flat().join('/');
+  const name = `${owner.kind}/${owner.name}${gang.id ? `/${gang.id}` : ''}`;
   const hasNoRetries = ownerKindOf(owner).gangs?.hasNoRetries?.(object) === true;
   return { owner, name, parts, part: own.name, hasNoRetries, settings };
 }

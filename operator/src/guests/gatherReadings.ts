@@ -54,9 +54,9 @@ export async function readOwner(
   pod: Pod,
 ): Promise<ReadOwner | undefined> {
   const { namespace = '' } = pod.metadata;
-  const source = enabledGangOwnerOf(pod, world.gangsOf);
-  if (source !== undefined) {
-    const { owner, object } = await readGangOwner(api, namespace, source);
+  const gangOwner = enabledGangOwnerOf(pod, world.gangsOf);
+  if (gangOwner !== undefined) {
+    const { owner, object } = await readGangOwner(api, namespace, gangOwner);
     // The user may have written a RayJob or a TrainJob, which has created this owner.
     const above = (object as RayCluster).job ?? (await readTrainJob(api, object));
     return { owner, object, above, describesGangs: true };
@@ -84,17 +84,19 @@ async function readGangOwner(
 ): Promise<{ readonly owner: GuestOwner; readonly object: KubeObject }> {
   const ref = ownerKindOf(owner).gangs?.ref ?? RAY_JOBS;
   const object = await api.get(ref, { namespace, name: owner.name });
-  const above = controllerOf(object);
-  if (ref === RAY_CLUSTER.ref && above?.kind === RAY_JOBS.kind) {
-    const job = await api.get<RayJob>(RAY_JOBS, { namespace, name: above.name });
+  const controller = controllerOf(object);
+  const isClusterOfRayJob = ref === RAY_CLUSTER.ref && controller?.kind === RAY_JOBS.kind;
+  if (isClusterOfRayJob) {
+    const job = await api.get<RayJob>(RAY_JOBS, { namespace, name: controller.name });
     const cluster: RayCluster = { ...object, job };
     return { owner, object: cluster };
   }
   const name = ref === RAY_JOBS ? (object as RayJob).status?.rayClusterName : undefined;
   if (!name) return { owner, object };
+  // The owner is a RayJob with a cluster. Its Pod joins that gang only if the job has created the cluster.
   const cluster = await readGangOwner(api, namespace, { kind: RAY_CLUSTER.ref.kind, name });
-  // The submitter of a job that selects an existing cluster is no member of it.
-  return controllerOf(cluster.object)?.uid === object.metadata.uid ? cluster : { owner, object };
+  const hasCreatedCluster = controllerOf(cluster.object)?.uid === object.metadata.uid;
+  return hasCreatedCluster ? cluster : { owner, object };
 }
 
 export const POD_GROUPS = customKind('scheduling.k8s.io', 'v1beta1', 'PodGroup');

@@ -13,10 +13,7 @@ import type { ReadOwner } from './owners/decideOwnerTerms.ts';
 const RECHECK_MS = { read: 300_000, failed: 30_000 };
 const MAX_OWNERS = 50_000;
 
-/**
- * The user wrote the object `above` the owner, such as a RayJob, if there is one. So its label
- * wins.
- */
+/** The user wrote the object `above` the owner, such as a RayJob, if there is one. So its label wins. */
 const labelOf = (read: ReadOwner | undefined, key: string): string =>
   ownValue(read?.above?.metadata.labels, key) ?? ownValue(read?.object.metadata.labels, key) ?? '';
 

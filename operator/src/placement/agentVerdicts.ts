@@ -21,10 +21,7 @@ export interface Verdict extends Shortage {
   readonly veto: Veto;
   /** The number of checks that the agent passes, or `NOT_SELECTED`. */
   readonly passed: number;
-  /**
-   * The general reason for the rejection, such as `Insufficient`. Set only if the field `veto`
-   * holds a more precise reason, such as `ReservedForRole`.
-   */
+  /** The general reason, such as `Insufficient`, if `veto` is a more precise one, such as `ReservedForRole`. */
   readonly check?: Veto;
   /** The missing amounts, if resources are the reason. */
   readonly lacks?: Resources | undefined;
@@ -49,48 +46,40 @@ export function verdictsOn(
 ): Verdict[] {
   const context = simulation.contextOf(group);
   const { occupancy } = simulation;
-  const verdicts: Verdict[] = [];
   const quotaVetoOn = quotaVetoes(simulation, group);
+  const verdicts: Verdict[] = [];
   for (const host of hosts) {
-    const check = failedCheck(host, context);
-    const passed = checksBefore(check);
-    const veto = check?.veto(host, context);
-    // More room would not help in a pool at its limit.
+    const failed = failedCheck(host, context);
+    const passed = checksBefore(failed);
+    const veto = failed?.veto(host, context);
     const pool = poolOf(host.agent).name;
-    if (poolLimits.has(pool) && (check === undefined || check.reads === 'resources')) {
+    const lacksAtMostRoom = failed === undefined || failed.reads === 'resources';
+    if (lacksAtMostRoom && poolLimits.has(pool)) {
+      // More room would not help in a pool at its limit.
       verdicts.push({ host, passed, veto: { code: 'PoolLimit', detail: pool } });
-      continue;
-    }
-    if (veto === undefined) {
+    } else if (veto === undefined) {
       // The task fits on the agent, so only a quota can refuse it.
-      const quota = isAtLimit ? undefined : quotaVetoOn(host);
-      if (quota !== undefined)
-        verdicts.push({
-          host,
-          passed,
-          veto: quota,
-          details: () => quotaDetails(simulation, group, host, quota),
-        });
-      continue;
-    }
-    if (check?.name !== 'Resources' || occupancy === undefined) {
+      const byQuota = isAtLimit ? undefined : quotaVetoOn(host);
+      if (byQuota === undefined) continue;
+      const details = () => quotaDetails(simulation, group, host, byQuota);
+      verdicts.push({ host, passed, veto: byQuota, details });
+    } else if (failed?.name === 'Resources' && occupancy !== undefined) {
+      // Check again with the job's held room counted as free, so that the veto names a resource that
+      // is really missing. If the task then fits, the first veto stands: it cannot use that room now.
+      const { own } = occupancy.heldOn(host.agent, group.jobKey);
+      const withOwn = isEmpty(own) ? host : { ...host, resources: add(host.resources, own) };
+      const vetoWithOwn = withOwn === host ? veto : failed.veto(withOwn, context);
+      const lacks = vetoWithOwn && failed.lacks?.(withOwn, group);
+      const generalVeto = vetoWithOwn ?? veto;
+      // A shortage may have a more precise veto, which then replaces the general one.
+      const shortage = shortageOn(host, group, occupancy);
+      const verdict = { host, passed, lacks, veto: generalVeto, ...shortage };
+      verdicts.push(shortage?.veto ? { ...verdict, check: generalVeto } : verdict);
+    } else {
       const excluded = whyNotSelected(host, context);
       if (excluded) verdicts.push({ host, passed: NOT_SELECTED, veto: excluded });
-      else verdicts.push({ host, passed, veto, lacks: check?.lacks?.(host, group) });
-      continue;
+      else verdicts.push({ host, passed, veto, lacks: failed?.lacks?.(host, group) });
     }
-    // The agent lacks resources. Repeat the check with the job's held room (`own`) counted as free,
-    // so that the veto names a resource that is really missing. If the check now passes, keep the
-    // first veto: the room is held for another instance, or the instance waits for something else.
-    const { own } = occupancy.heldOn(host.agent, group.jobKey);
-    const withOwn = isEmpty(own) ? host : { ...host, resources: add(host.resources, own) };
-    const vetoWithOwn = withOwn === host ? veto : check.veto(withOwn, context);
-    const lacks = vetoWithOwn && check.lacks?.(withOwn, group);
-    const generalVeto = vetoWithOwn ?? veto;
-    // A shortage may have a more precise veto, which then replaces the general one.
-    const shortage = shortageOn(host, group, occupancy);
-    const verdict = { host, passed, lacks, veto: generalVeto, ...shortage };
-    verdicts.push(shortage?.veto ? { ...verdict, check: generalVeto } : verdict);
   }
   return withSmallPools(verdicts, poolsTooSmall(simulation.hosts, group));
 }

@@ -18,10 +18,7 @@ export interface JobShares {
   readonly users?: UserShares;
   isFair(role: RolePath): boolean;
   heldBy(jobUid: string): Resources;
-  /**
-   * Returns the job's usage history: a moving average of its resources, in which older use counts
-   * less.
-   */
+  /** Returns the job's usage history: a moving average of its resources. */
   averageOf(jobUid: string): Resources;
 }
 
@@ -41,7 +38,6 @@ export interface Turn {
   readonly pastShare: number;
 }
 
-/** Returns the sort keys for the next task of a job. */
 export function nextTurnOf(task: PendingTask, shares: JobShares): Turn {
   const { role, jobUid } = task.group;
   const rank = rankOfWaiting(task.group, shares.lackedBy?.(task.group) ?? 0);
@@ -70,10 +66,7 @@ export const byTurn = (left: Turn, right: Turn): number =>
   left.pastShare - right.pastShare ||
   byUrgency(left.task, right.task);
 
-/**
- * Orders tasks by tier (production first), then by priority, then by waiting time (longest first).
- * The Pod name breaks any remaining tie.
- */
+/** Orders tasks by tier (production first), by priority, and by waiting time (longest first). */
 export const byUrgency = (left: PendingTask, right: PendingTask): number =>
   byTierAndPriority(left.group, right.group) ||
   left.sinceMs - right.sinceMs ||

@@ -15,11 +15,9 @@ import { type ChargedTask, unreserved } from './quotaUse.ts';
 export interface QuotaVeto extends Veto {
   /** Set for a veto by a limit. Returns the exceeded limits, for a pending report. */
   readonly causes?: () => readonly WaitCause[];
-  /**
-   * The name of the lacking resource. If a limit causes the veto, `limitOf` names the role with
-   * that limit.
-   */
+  /** The name of the lacking resource. */
   readonly resource: string;
+  /** The role whose limit causes the veto, if one does. */
   readonly limitOf?: string | undefined;
   /** Set if the limit or guarantee is that of a pool. */
   readonly pool?: string | undefined;
@@ -27,9 +25,7 @@ export interface QuotaVeto extends Veto {
   readonly excesses?: readonly QuotaExcess[];
   /** Returns true if stopping the given task can help to lift the veto. */
   readonly isEasedBy: (task: ChargedTask) => boolean;
-  /**
-   * Returns true if stopping the task is useless, because its room would be kept for a guarantee.
-   */
+  /** Returns true if stopping the task is useless, because its room would be kept for a guarantee. */
   readonly isFutile?: (task: ChargedTask) => boolean;
 }
 

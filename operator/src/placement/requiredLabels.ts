@@ -31,7 +31,7 @@ const poolKeysOf = memoize(
     ),
 );
 
-const selectedBy = ({ spec }: Pod, keys: ReadonlySet<string>): Labels =>
+const nodeSelectorAmong = ({ spec }: Pod, keys: ReadonlySet<string>): Labels =>
   Object.fromEntries(Object.entries(spec.nodeSelector ?? {}).filter(([key]) => keys.has(key)));
 
 /** Returns the listed values that meet all rules on one label. */
@@ -40,16 +40,16 @@ const allowedValues = (rules: readonly NodeRequirement[]): readonly string[] =>
     .slice(0, MAX_TRIED)
     .filter((value) => rules.every((rule) => holds(rule, value)));
 
-const requiredAmong = memoizePair((keys: ReadonlySet<string>, pod: Pod): readonly Labels[] => {
-  const selected = selectedBy(pod, keys);
+const labelSetsOf = memoizePair((keys: ReadonlySet<string>, pod: Pod): readonly Labels[] => {
+  const selected = nodeSelectorAmong(pod, keys);
   return termsOf(pod)
     .flatMap(({ matchExpressions: rules = [] }) => {
-      const allowed = [...Map.groupBy(rules, ({ key }) => key)].flatMap(([key, ofKey]) =>
+      const allowedPairs = [...Map.groupBy(rules, ({ key }) => key)].flatMap(([key, ofKey]) =>
         keys.has(key) ? allowedValues(ofKey).map((value) => [key, value] as const) : [],
       );
-      // Begin with one allowed value for each label, and then vary one label at a time.
-      const base = Object.fromEntries(allowed);
-      return [base, ...allowed.map(([key, value]) => ({ ...base, [key]: value }))];
+      // Vary one label at a time: zones a, b and disks x, y give b-y (the base), a-y and b-x.
+      const base = Object.fromEntries(allowedPairs);
+      return [base, ...allowedPairs.map(([key, value]) => ({ ...base, [key]: value }))];
     })
     .slice(0, 2 * MAX_TRIED)
     .map((labels) => ({ ...labels, ...selected }));
@@ -60,7 +60,7 @@ const requiredAmong = memoizePair((keys: ReadonlySet<string>, pod: Pod): readonl
  * value appears in a set: `zone In [a, b]` gives `{ zone: a }` and `{ zone: b }`.
  */
 export const requiredLabelsOf = (pod: Pod, objects: readonly PoolObject[]): readonly Labels[] =>
-  requiredAmong(poolKeysOf(objects), pod);
+  labelSetsOf(poolKeysOf(objects), pod);
 
 /** Returns the label sets of imagined nodes that match a pool's `selector`, and that the Pod may use. */
 export function labelsWithin(
@@ -69,7 +69,7 @@ export function labelsWithin(
   selector: Labels,
 ): readonly Labels[] {
   const terms = termsOf(pod);
-  const selected = selectedBy(pod, poolKeysOf(objects));
+  const selected = nodeSelectorAmong(pod, poolKeysOf(objects));
   const isAllowed = (labels: Labels): boolean =>
     terms.some(({ matchExpressions: rules = [] }) =>
       rules.every((rule) => !Object.hasOwn(labels, rule.key) || holds(rule, labels[rule.key])),

@@ -18,10 +18,7 @@ import type { ScarceDevices } from './scarceDevices.ts';
 import { seenPodOf } from './seenPod.ts';
 import type { Occupancy } from './shortages.ts';
 
-/**
- * The state from which a simulation starts. If an optional field is unset, the checks that need it
- * are skipped.
- */
+/** The state from which a simulation starts. A check that needs an unset field is skipped. */
 export interface SimulationInput<H extends Host> {
   readonly hosts: readonly H[];
   readonly attributesOf: FitContext['attributesOf'];
@@ -59,11 +56,7 @@ interface Step {
   readonly agent: AgentId;
   readonly jobUid: string | undefined;
   readonly pod: SeenPod | undefined;
-  /**
-   * Restores the agent's free resources and the quota usage from saved copies. Reversing the
-   * arithmetic would not work: `subtract` stops at zero, so adding the same amount back could give
-   * too much.
-   */
+  /** Restores saved copies of the free resources and the quota: `subtract` stops at 0, so adding cannot undo it. */
   readonly restore: () => void;
 }
 
@@ -99,7 +92,7 @@ export class Simulation<H extends Host = AgentHost> {
   constructor(input: SimulationInput<H>) {
     this.#input = input;
     this.quota = input.quota;
-    this.isAfterEvictions = input.gone?.[0] !== undefined;
+    this.isAfterEvictions = (input.gone?.length ?? 0) > 0;
     this.occupancy = input.occupancy;
     this.knownPools = input.knownPools;
     this.hosts = input.hosts.map((host) => ({ ...host }));
@@ -132,10 +125,7 @@ export class Simulation<H extends Host = AgentHost> {
     return this.#hostsByAgent.get(agent);
   }
 
-  /**
-   * Returns the context that the fit checks need for a task group. Later steps of the simulation
-   * keep this context up to date.
-   */
+  /** Returns the context of a group's fit checks. Later steps keep it up to date. */
   contextOf(group: TaskGroup): FitContext {
     const known = this.#contexts.get(group);
     if (known !== undefined) return known;
@@ -219,10 +209,7 @@ export class Simulation<H extends Host = AgentHost> {
     this.quota &&= { ...this.quota, pools: withTask(this.quota, task, 1).pools };
   }
 
-  /**
-   * Drops the cached result of `contextOf(group)`, so that later calls of `place`, `remove` and the
-   * like spend no time on updating it.
-   */
+  /** Drops the cached `contextOf(group)`, so that later steps spend no time on updating it. */
   forget(group: TaskGroup): void {
     this.#contexts.delete(group);
   }

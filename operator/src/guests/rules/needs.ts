@@ -66,7 +66,7 @@ export const needsOf = memoize((pod: GuestPod): Needs => {
     ...(pod.protectedBy && { protectedBy: pod.protectedBy }),
     ...(service && { service, isTierNamed: pod.guest.isTierNamed }),
     ...(service && pod.budget && { budget: pod.budget }),
-    ...rightsOf(pod),
+    ...restrictionsOf(pod),
   };
   const claims = pod.spec.volumes?.flatMap(
     (volume) => volume.persistentVolumeClaim ?? volume.ephemeral ?? [],
@@ -91,13 +91,13 @@ export const needsOf = memoize((pod: GuestPod): Needs => {
 });
 
 /**
- * Returns the restrictions on what the Pod may evict.
+ * Returns what keeps the Pod from evicting others.
  * - `onlyReclaims`: the Pod is production only to protect it, so it preempts nothing by tier. That
  *   holds for a Pod without a controller, and for one with a `system-*` PriorityClass, which any user
  *   may name. A protected database does preempt, or it might not return after an eviction.
  * - `isRankedByDefault`: nobody has chosen the tier or the priority by which the Pod preempts.
  */
-function rightsOf(
+function restrictionsOf(
   pod: GuestPod,
 ): Pick<TaskGroup, 'onlyReclaims' | 'neverPreempts' | 'isRankedByDefault'> {
   const { tier, isTierNamed } = pod.guest;
@@ -125,9 +125,11 @@ const namedPriorityOf = (pod: Pod): number | undefined =>
   (admittedAsOf(pod)?.priority || undefined);
 
 /** Returns Kueue's limit on the run time, for the record of the admission. 0 says that the owner has none. */
-const runLimitOf = (pod: GuestPod): number | undefined =>
-  admittedAsOf(pod)?.maxRunSeconds ??
-  (pod.guest.reading?.source && (pod.guest.reading.maxRunSeconds ?? 0));
+function runLimitOf(pod: GuestPod): number | undefined {
+  const { reading } = pod.guest;
+  const usesKueue = reading?.source !== undefined;
+  return admittedAsOf(pod)?.maxRunSeconds ?? (usesKueue ? (reading.maxRunSeconds ?? 0) : undefined);
+}
 
 /** Returns the guest as it will be after its admission, except for its agent. */
 export function asAdmittedGuest(
@@ -142,8 +144,7 @@ export function asAdmittedGuest(
   const { uid = '', labels, annotations: all = {} } = pod.metadata;
   // Drops the annotations that only Mezzo may set, in case the Pod's author has written them.
   const { [ANNOTATION.agent]: _agent, [ANNOTATION.reserved]: _reserved, ...annotations } = all;
-  // The pin is the node affinity that an earlier admission has added. Without a gate, it cannot
-  // change.
+  // The pin, a node affinity that an earlier admission has added, cannot change without a gate.
   const { pin } = admittedAsOf(pod) ?? {};
   const terms: AdmittedAs = {
     uid,

@@ -26,6 +26,7 @@ export interface QueueFacts {
   readonly queues?: string | undefined;
   /** The namespace's annotation `NAMESPACE_PRIORITIES`. Without it, priority classes have no effect. */
   readonly priorityClasses?: string | undefined;
+  /** What Mezzo has read from the Pod's owner. `started` is set while a member of its gang runs. */
   readonly reading?: OwnerReading | undefined;
 }
 
@@ -54,11 +55,11 @@ const withPriority = (settings: Settings, priority: number): Settings =>
 export function withPriorityClass(pod: Pod, settings: Settings, facts: QueueFacts): Settings {
   if (facts.priorityClasses === undefined || settings.priority !== undefined) return settings;
   if (admittedAsOf(pod)) return settings;
-  const { started, priorityClass } = facts.reading ?? {};
+  const { started: runningGang, priorityClass: classOfOwner } = facts.reading ?? {};
   // A late member of a gang has the priority with which the gang started.
-  if (started && priorityClassOf(pod) === undefined)
-    return withPriority(settings, started.priority);
-  const name = priorityClassOf(pod) ?? priorityClass;
+  if (runningGang && priorityClassOf(pod) === undefined)
+    return withPriority(settings, runningGang.priority);
+  const name = priorityClassOf(pod) ?? classOfOwner;
   if (name === undefined) return settings;
   const text = parseQueues(facts.priorityClasses).get(name) ?? '';
   if (/^\d+$/.test(text) && +text <= MAX_PRIORITY) return withPriority(settings, +text);
@@ -74,19 +75,21 @@ export function decideQueueRole(
   payers: PayerFacts,
 ): RoleVerdict | undefined {
   if (facts.queues === undefined) return undefined;
-  const reading = needsOwnerQueue(pod, facts) ? facts.reading : undefined;
-  // A late member of a gang joins the role in which the gang started.
-  const joined = reading?.started && decideRole({ name: reading.started.role, by: 'Pod' }, payers);
-  if (joined && (joined.ok || joined.refusal.closed)) return joined;
-  const label = `the label ${QUEUE_LABEL} of ${reading ? `${reading.of.kind} ${reading.of.name}` : 'the Pod'}`;
-  const queue = queueLabelOf(pod) ?? reading?.queue;
+  const fromOwner = needsOwnerQueue(pod, facts) ? facts.reading : undefined;
+  if (fromOwner?.started) {
+    // A late member joins the role in which its gang started, even if that role has closed since.
+    const verdict = decideRole({ name: fromOwner.started.role, by: 'Pod' }, payers);
+    if (verdict.ok || verdict.refusal.closed) return verdict;
+  }
+  const queue = queueLabelOf(pod) ?? fromOwner?.queue;
   if (queue === undefined) return undefined;
   const roles = parseQueues(facts.queues);
   const name = roles.get(queue);
   if (name !== undefined)
     return decideRole({ name, by: 'namespace', key: NAMESPACE_QUEUES }, payers);
+  const labelled = fromOwner ? `${fromOwner.of.kind} ${fromOwner.of.name}` : 'the Pod';
   return refuse({
     reason: 'QueueNotFound',
-    message: `queue \`${queue}\` in ${label} has no role; correct the label, or add ${queue}=ROLE to the namespace's annotation ${NAMESPACE_QUEUES}, which has ${shortList([...roles.keys()]) || 'no queue'}`,
+    message: `queue \`${queue}\` in the label ${QUEUE_LABEL} of ${labelled} has no role; correct the label, or add ${queue}=ROLE to the namespace's annotation ${NAMESPACE_QUEUES}, which has ${shortList([...roles.keys()]) || 'no queue'}`,
   });
 }

@@ -88,13 +88,13 @@ export class UnplacedController implements Controller {
     const sites = gatherSites(this.#options);
     const waiting = lazy(() => [...new Set(scheduler.front().map(({ group }) => group))]);
     const grounds = new Grounds({ sites, cluster: allocation.cluster(), preemptibleBy, waiting });
-    // Of many similar workloads (a backlog), the scheduler's `front` has only the first. The others
-    // are read only if that one has a reason to be admitted.
-    const heads = lines.flatMap(([head]) =>
-      head && scheduler.backlogs.of(head.task.group.jobKey) && grounds.of(head) ? head.task : [],
-    );
+    // The rest of a backlog is read only if its front has a reason to be admitted.
+    const admissibleFronts = lines.flatMap(([head]) => {
+      if (head === undefined || !scheduler.backlogs.of(head.task.group.jobKey)) return [];
+      return grounds.of(head) ? head.task : [];
+    });
     const behind = scheduler.backlogs
-      .among(heads)
+      .among(admissibleFronts)
       .flatMap((backlog) => tasksBehind(backlog, ADMITTED_PER_ROUND).filter(isDue));
     return decideGuestsToAdmit({
       lines: [...lines, ...this.#candidatesByGroup(behind)],
@@ -123,10 +123,7 @@ export class UnplacedController implements Controller {
     return [...Map.groupBy(candidates, ({ task }) => task.group).values()];
   }
 
-  /**
-   * Returns the Pod as it is after its admission, pinned to the pools that have quota for it;
-   * undefined if none has.
-   */
+  /** Returns the Pod after its admission, pinned to the pools that have quota for it; undefined if none has. */
   #withinLimits({ pod, task: { group, instance } }: Candidate): GuestPod | undefined {
     const { consumption, clock } = this.#options;
     const { use, ledger } = consumption();
@@ -183,16 +180,19 @@ function gatherSites({ world, allocation, inMaintenance }: Options): readonly Si
       !world.agents.get({ name })?.spec?.freeze &&
       !inMaintenance().has(name) &&
       records().get(name)?.facts.agent?.suspendedReservations === undefined;
+    /** Returns the free room that holds, reservations or maintenance keep from the group. */
     const keptFrom = (group: TaskGroup): Resources => {
       const { agent, allocations = [] } = records().get(name)?.facts ?? {};
-      if (agent === undefined || !(isOpen(name, group) || allowsUnready(group))) return capacity;
+      const isUsable = agent !== undefined && (isOpen(name, group) || allowsUnready(group));
+      if (!isUsable) return capacity;
       const { task: tasks = [], hold: holds = [] } = Object.groupBy(
         allocations,
         ({ kind }) => kind,
       );
-      const others = holds.filter(({ heldFor }) => heldFor !== group.jobKey);
+      const holdsOfOthers = holds.filter(({ heldFor }) => heldFor !== group.jobKey);
       const free = subtract(agent.total, resourcesOf(tasks));
-      return subtract(free, roomFor(agent, group.role, [...tasks, ...others]).resources);
+      const freeForGroup = roomFor(agent, group.role, [...tasks, ...holdsOfOthers]).resources;
+      return subtract(free, freeForGroup);
     };
     return {
       node: seenNodeOf(node),

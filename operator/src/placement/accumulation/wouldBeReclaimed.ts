@@ -1,6 +1,5 @@
 // Mezzo can hold room for a large task while other tasks end. That is a waste if another role would
-// reclaim the room as soon as the task has started. This file predicts such a reclaim in the forecast
-// of a pass, whose *books* have each role's entitlement and usage.
+// reclaim the room as soon as the task has started. This file predicts such a reclaim.
 
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { lazy } from '../../../../common/model/memo.ts';
@@ -16,7 +15,7 @@ export interface Reclaimers {
   readonly groups: () => readonly TaskGroup[];
   /** Whether the cluster could hold more tasks of the group, beside those of its job that `stay`. */
   readonly canRun: (group: TaskGroup, stay: (task: TaskView) => boolean) => boolean;
-  /** Set if the accumulating workload is about to get a burst: a limited turn beyond its role's share. */
+  /** Set if the accumulating workload is about to get a burst. */
   readonly hasBurst?: true;
 }
 
@@ -40,25 +39,28 @@ export function wouldBeReclaimed(
   if (gang && forecast.stayingOf(group.jobUid).length > 0) return false;
   // Some tasks go before all fair shares, such as the replacement for a drained essential task.
   if (forecast.isServedFirst(group)) return false;
-  const books = group.tier === 'preemptible' ? forecast.shares : undefined;
+  if (group.tier !== 'preemptible') return false;
+  const books = forecast.shares;
   const pool = poolOf(agent).name;
   const wouldBorrow = books?.in(pool).exceeds(books.classOfWaiting(group), 'entitled');
   if (!wouldBorrow) return false;
   const ending = lazy(mayEndFirst);
-  return groups().some((rival) => {
+  /** Leaves the forecast as it was. */
+  const couldReclaim = (rival: TaskGroup): boolean => {
     if (rival.role === role) return false;
     forecast.visits += 1;
     const ended = ending().filter((task) => task.role === rival.role);
-    // Remove these tasks from the forecast while the rival is judged.
     for (const task of ended) forecast.toggle(task);
     const rights = rightsAsWhole(state, rival, { pool });
+    const hasClaim = rights.taker !== undefined;
     const mayReclaim =
-      rights.taker !== undefined &&
+      hasClaim &&
       rights.mayDisplace(instance, { hasBurst }) &&
       canRun(rival, (task) => !forecast.isGone(task));
     for (const _task of ended) forecast.undo();
     return mayReclaim && forecast.agentsFor(rival).some(({ id }) => id === agent.id);
-  });
+  };
+  return groups().some(couldReclaim);
 }
 
 /**

@@ -33,18 +33,18 @@ export class DomainRoom {
   readonly #domains = new Map<string, Domain>();
   /** The domains of each node, the narrowest first, and what the node adds to them. */
   readonly #nodes = new Map<string, { domains: readonly Domain[]; free: Resources }>();
-  readonly #changed = new Set<string>();
+  readonly #staleNodes = new Set<string>();
   #serial = 0;
 
   constructor(world: Caches) {
     this.#world = world;
     world.nodes.track((before, after) => {
-      if (after) this.#changed.add(after.metadata.name);
+      if (after) this.#staleNodes.add(after.metadata.name);
       else if (before) this.#remove(before.metadata.name);
     });
     world.pods.track((before, after) => {
       for (const name of [before && occupiedAgentOf(before), after && occupiedAgentOf(after)])
-        if (name !== undefined && this.#nodes.has(name)) this.#changed.add(name);
+        if (name !== undefined && this.#nodes.has(name)) this.#staleNodes.add(name);
     });
   }
 
@@ -53,7 +53,7 @@ export class DomainRoom {
    * two numbers that break ties. The node with the lower list is the better choice.
    */
   rankOf(node: string, device: string): readonly number[] {
-    for (const name of this.#changed) this.#count(name);
+    for (const name of this.#staleNodes) this.#recount(name);
     const { domains = [] } = this.#nodes.get(node) ?? {};
     const { topologyLevels = [] } = this.#world;
     const free = topologyLevels.map((_key, at) => amountOf(domains[at]?.free ?? {}, device));
@@ -62,7 +62,7 @@ export class DomainRoom {
     return [...free, widest?.serial ?? 0, narrowest?.serial ?? 0];
   }
 
-  #count(name: string): void {
+  #recount(name: string): void {
     const { nodes, pods, topologyLevels = [] } = this.#world;
     const node = nodes.get({ name });
     const path = topologyLevels.map((key) => ownValue(node?.metadata.labels, key) ?? '');
@@ -72,6 +72,7 @@ export class DomainRoom {
     const used = pods.byIndex('node', name).filter(occupiedAgentOf).map(podRequests);
     const isOpen = isNodeReady(node) && !node.spec?.unschedulable;
     const free = isOpen ? subtract(nodeCapacity(node), sumOf(used)) : {};
+    // The path [block1, rack2] gives the domains `block1/rack2` and `block1`.
     const domains = path.map((_value, at) =>
       this.#domain(path.slice(0, path.length - at).join('/')),
     );
@@ -99,6 +100,6 @@ export class DomainRoom {
       if (domain.nodes === 0) this.#domains.delete(domain.name);
     }
     this.#nodes.delete(name);
-    this.#changed.delete(name);
+    this.#staleNodes.delete(name);
   }
 }

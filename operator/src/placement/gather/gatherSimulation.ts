@@ -28,10 +28,7 @@ export interface SimulationSources
   readonly agents?: readonly AllocatorAgent[] | undefined;
 }
 
-/**
- * Creates a simulation in which one job may use all free resources, whether they are on offer or
- * not.
- */
+/** Creates a simulation in which one job may use all free resources, even those on offer. */
 export function gatherSimulation(sources: SimulationSources): Simulation {
   const { snapshot, kept, role, tasks, tasksOf = () => tasks, nowMs, cluster, podSlots } = sources;
   const { roomOn, attributesOf } = clusterFigures(snapshot);

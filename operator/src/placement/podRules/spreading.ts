@@ -23,10 +23,7 @@ export class Spreading {
     );
   }
 
-  /**
-   * Updates the Pod counts per topology domain after a Pod was added (`by` = 1) or removed
-   * (`by` = -1).
-   */
+  /** Counts a Pod that was added (`by` = 1) or removed (`by` = -1). */
   change(pod: SeenPod, by: 1 | -1): void {
     for (const rule of this.#rules) rule.change(pod, by);
   }
@@ -39,9 +36,7 @@ export class Spreading {
     );
   }
 
-  /**
-   * Returns the veto of the first constraint that forbids the node, or undefined if all allow it.
-   */
+  /** Returns the veto of the first constraint that forbids the node. */
   faultOn(node: SeenNode): Veto | undefined {
     for (const rule of this.#rules)
       if (!rule.allows(node)) return { code: 'TopologySpread', detail: rule.topologyKey };

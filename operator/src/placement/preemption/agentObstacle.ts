@@ -16,22 +16,13 @@ import type { Forecast } from './forecast.ts';
  * tells which running tasks could be stopped so that the check passes.
  */
 export interface AgentObstacle extends Refusal {
-  /**
-   * A cache key. If two obstacles have the same id, the same victims on other agents can remove
-   * both, so the search lists those victims only once.
-   */
+  /** A cache key: the same victims on other agents can remove all obstacles with this id. */
   readonly id: string;
-  /**
-   * The role whose quota limit the waiting task would exceed. A victim on another agent helps only
-   * if it belongs to this role or a sub-role.
-   */
+  /** The role whose limit is in the way. A victim on another agent helps only within this role's subtree. */
   readonly limitOf?: string | undefined;
   /** Whether the end of the task helps to remove the obstacle. */
   readonly isEasedBy: (task: TaskView) => boolean;
-  /**
-   * Whether stopping this running task is useless, because the freed resources would be kept for a
-   * role's guarantee and not go to the waiting task.
-   */
+  /** Whether the task's end is useless, because its room would be kept for a guarantee. */
   readonly isFutile?: (task: TaskView) => boolean;
   /** The missing resources. The search prefers victims that free more of them. */
   readonly lacks: Resources;
@@ -70,18 +61,17 @@ export function obstacleOn(
   const host = forecast.hostFor(agent, group);
   const check = failedCheck(host, context, CHECKS);
   const failed = check?.veto(host, context);
-  if (
-    check === undefined ||
-    failed === undefined ||
-    (ignoresSpread && failed.code === 'TopologySpread')
-  ) {
-    // The task fits on the agent, so only a quota can be in the way. Where it takes the room of
-    // leaving tasks, all unused guarantees count as lent. Otherwise it would have to evict further
-    // tasks, until even the guarantee of a framework that launches nothing were free.
-    const lent = ifAllWereLent(forecast.quota);
-    const quota = lent && forecast.leavingFrom(agent.id).length > 0 ? lent : forecast.quota;
+  const isIgnored = ignoresSpread && failed?.code === 'TopologySpread';
+  const fitsOnAgent = check === undefined || failed === undefined || isIgnored;
+  if (fitsOnAgent) {
+    // Only a quota can be in the way. A task that takes the room of leaving tasks may borrow all unused
+    // guarantees. Otherwise it would evict further tasks, only to free the guarantee of an idle framework.
+    const withAllLent = ifAllWereLent(forecast.quota);
+    const mayBorrowAll = withAllLent !== undefined && forecast.leavingFrom(agent.id).length > 0;
+    const quota = mayBorrowAll ? withAllLent : forecast.quota;
     const veto = quotaVeto(quota, requestOn(host, group));
     if (veto === undefined) return undefined;
+    const isByLimit = veto.causes !== undefined;
     // A victim also helps if it frees reserved resources on this agent. The waiting task can use
     // these resources without needing more quota.
     const freesReserved = (task: TaskView): boolean =>
@@ -90,7 +80,7 @@ export function obstacleOn(
       veto,
       limitOf: veto.limitOf,
       id: `${vetoText(veto)} ${veto.limitOf} ${veto.resource}`,
-      limit: veto.causes && limitOf(veto, group),
+      limit: isByLimit ? limitInTheWay(veto, group) : undefined,
       isEasedBy: (task) => freesReserved(task) || veto.isEasedBy(forecast.charged(task)),
       isFutile: (task) => !freesReserved(task) && veto.isFutile?.(task) === true,
       lacks: { [veto.resource]: amountOf(group.resources, veto.resource) },
@@ -126,8 +116,7 @@ function shortageOf({ code, excesses: [first] = [] }: QuotaVeto): AgentObstacle[
   return { name: first.resource, amount: first.consumed + first.requested - first.limit };
 }
 
-/** Assumes: the veto is that of a limit. */
-function limitOf(veto: QuotaVeto, { tier }: TaskGroup): LimitInTheWay {
+function limitInTheWay(veto: QuotaVeto, { tier }: TaskGroup): LimitInTheWay {
   const { code, limitOf: role = '', resource, pool } = veto;
   return code === 'TierLimit' ? { role, resource, tier } : { role, resource, pool };
 }

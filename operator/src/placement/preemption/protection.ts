@@ -1,10 +1,7 @@
 /**
  * Which eviction rules spare an essential task. The rules in `sharing/rank.ts` allow an eviction, and
  * this file can only forbid one. `Rights` collects the facts (`VictimProtection`), and asks `spares`.
- *
- * The *taker* is the waiting group. A task's *grade* is spare, essential or exempt, and no fair share
- * evicts an exempt task. The *books* say what each role uses and is entitled to.
- * docs/concepts/preemption.md shows the rules to users.
+ * The *taker* is the waiting group. docs/concepts/preemption.md shows the rules to users.
  */
 
 import { GRADE, type Grade } from '../../../../common/model/grade.ts';
@@ -18,10 +15,7 @@ import { serviceOfGuest, stakeOf } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Forecast, Placed } from './forecast.ts';
 
-/**
- * The facts that can forbid the eviction of a running task, or the end of a hold. Those that are
- * functions are costly to compute.
- */
+/** The facts that can forbid an eviction, or the end of a hold. The functions are costly. */
 export interface VictimProtection extends Pick<TaskGroup, 'role' | 'tier' | 'isTierNamed'> {
   readonly isGuest: boolean;
   readonly grade: () => Grade;
@@ -97,7 +91,7 @@ export function protectionOfTask(
 
 /** What a caller supposes about the task of a hold. */
 export interface Supposed {
-  /** True if the task would get a burst: a period in which it is safe from fair shares. */
+  /** True if the task would get a burst. */
   readonly hasBurst?: true | undefined;
   /** True if, while the hold stays, the taker would evict an essential task of the hold's role. */
   readonly savesEssential?: boolean | undefined;

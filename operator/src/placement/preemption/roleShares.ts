@@ -21,11 +21,7 @@ import { compareDamage } from './damage.ts';
 import type { Forecast } from './forecast.ts';
 import type { TaskKind } from './taskIndex.ts';
 
-/**
- * Limits how often the roles are sorted by share. With up to this many roles, they are sorted after
- * every victim. With twice as many, they are sorted after every second victim, and so on. The cost
- * of sorting per victim thus stays about the same.
- */
+/** Bounds the cost of sorting: 20 roles are sorted after each victim, 40 after every second, and so on. */
 const ROLES_PER_LOSS = 20;
 
 /**
@@ -35,6 +31,7 @@ const ROLES_PER_LOSS = 20;
 export class RoleShares {
   readonly #forecast: Forecast;
   readonly #roles: readonly RoleSpec[];
+  /** Both are set for the shares in one pool. */
   readonly #cluster: RoleShares | undefined;
   readonly #pool: string | undefined;
   /** For each role, the share of each of its ancestors from the top down, and last its own. */
@@ -60,17 +57,15 @@ export class RoleShares {
   noteLoss(task: TaskView, by: 1 | -1): void {
     this.#unsummed.push({ task, by });
     this.#unsortedLosses += 1;
-    if (this.#unsortedLosses * ROLES_PER_LOSS >= (this.#places?.size ?? 0)) {
+    const isSortDue = this.#unsortedLosses * ROLES_PER_LOSS >= (this.#places?.size ?? 0);
+    if (isSortDue) {
       this.#places = undefined;
       this.#unsortedLosses = 0;
       this.#shares.clear();
     }
   }
 
-  /**
-   * Returns a role's position when the roles are sorted by share, highest first. Victims are
-   * preferably taken from the role at position 0.
-   */
+  /** Returns a role's position when the roles are sorted by share. The highest share has position 0. */
   placeOf(role: string): number {
     this.#places ??= this.#orderRoles();
     return this.#places.get(role) ?? 0;
@@ -107,9 +102,10 @@ export class RoleShares {
   #isGuaranteed(path: string): boolean {
     const { guarantees = {} } = specsByPath(this.#roles).get(path) ?? {};
     const held = this.#heldNow().get(path) ?? {};
-    for (const name in guarantees)
-      if ((name in held || isEmpty(held)) && amountOf(held, name) <= amountOf(guarantees, name))
-        return true;
+    for (const name in guarantees) {
+      const isUsed = name in held || isEmpty(held);
+      if (isUsed && amountOf(held, name) <= amountOf(guarantees, name)) return true;
+    }
     return this.#cluster !== undefined && this.#cluster.#isGuaranteed(path);
   }
 
@@ -129,7 +125,8 @@ export class RoleShares {
    * includes its sub-roles, and the entry for `ownPath(role)` does not.
    */
   #heldNow(): ReadonlyMap<string, Resources> {
-    if (this.#held.size === 0)
+    const isFirstCall = this.#held.size === 0;
+    if (isFirstCall)
       for (const kind of this.#forecast.index.kinds())
         this.#charge(kind.rank.role, amountsIn(kind, this.#pool), add);
     for (const { task, by } of this.#unsummed)

@@ -16,10 +16,7 @@ import type { Forecast } from './forecast.ts';
 import { RoleShares } from './roleShares.ts';
 import { lowestGradeIn, type RunningClass, type Standing } from './taskIndex.ts';
 
-/**
- * A task that may take longer than this to stop counts as slow. Preemption avoids waiting for slow
- * tasks if it can find room elsewhere.
- */
+/** A task that may take longer than this to stop is slow. Preemption prefers other victims. */
 export const MAX_WAIT_MS = 120_000;
 
 /**
@@ -59,10 +56,7 @@ export class VictimOrder {
     this.standingOf = standingOf;
   }
 
-  /**
-   * Returns when a task started. For a member of a gang, returns the later of two times: when the
-   * member started, and when the gang reached its minimum size.
-   */
+  /** Returns when a task started, or when its gang reached its minimum size if that was later. */
   runsSinceMs(task: TaskView): number {
     const isMember = this.standingOf(task).gang !== undefined;
     return Math.max(startOf(task), isMember ? this.#gangOf(task).sinceMs : 0);
@@ -95,15 +89,13 @@ export class VictimOrder {
     return entryOf(this.#gangs, task.jobUid, () => {
       const members = this.#membersOf(task);
       const starts = members.map(startOf).sort((left, right) => left - right);
-      const sinceMs = starts.slice(0, this.standingOf(task).gang?.minCount).at(-1) ?? 0;
+      const startsOfMinimum = starts.slice(0, this.standingOf(task).gang?.minCount);
+      const sinceMs = startsOfMinimum.at(-1) ?? 0;
       return { members: members.length, sinceMs };
     });
   }
 
-  /**
-   * Records that a task will end (1), or will stay after all (-1). That changes its role's share,
-   * and the number of tasks that its job can still lose.
-   */
+  /** Records that a task will end (1), or will stay after all (-1). */
   noteLoss(task: TaskView, by: 1 | -1): void {
     this.#essentials.setRemoved(task, by === 1);
     this.#sharesIn(undefined).noteLoss(task, by);
@@ -139,7 +131,7 @@ export class VictimOrder {
     let refused = 0;
     let tier = 0;
     let slow = 0;
-    let roles = 0;
+    let rolePlaces = 0;
     let priorities = 0;
     let size = 0;
     let oldestMs = Number.MAX_SAFE_INTEGER;
@@ -149,7 +141,7 @@ export class VictimOrder {
       if (this.#wasRefused(task.pod.metadata.uid ?? '')) refused += 1;
       if ((task.pod.spec.terminationGracePeriodSeconds ?? 0) * 1000 > MAX_WAIT_MS) slow = 1;
       tier = Math.max(tier, TIER_RANK[standing.tier]);
-      roles += this.placeOf(task.role, task.agent);
+      rolePlaces += this.placeOf(task.role, task.agent);
       priorities += standing.priority;
       oldestMs = Math.min(oldestMs, task.startedAtMs ?? task.createdAtMs);
       // CPU is in thousandths of a core and memory in bytes, so one core counts about as much as 4 GiB.
@@ -157,7 +149,7 @@ export class VictimOrder {
     }
     const gangs = this.#gangsAmong(victims);
     const { essential, stores, margin, withoutRetries, sparse } = this.#lossesAmong(victims);
-    const count = victims.length + gangs.further;
+    const count = victims.length + gangs.extraVictims;
     return [
       production,
       refused,
@@ -169,7 +161,7 @@ export class VictimOrder {
       gangs.stopped,
       slow,
       count,
-      roles,
+      rolePlaces,
       priorities,
       -gain,
       sparse,
@@ -181,17 +173,17 @@ export class VictimOrder {
 
   /**
    * Returns the cost of the gangs that these victims take below their minimum. `stopped` counts all
-   * members of such gangs, and `further` corrects the number of victims to include them. A gang that
-   * earlier victims have already broken costs nothing.
+   * members of such gangs, and `extraVictims` is what that adds to the number of victims. A gang
+   * that earlier victims have already broken costs nothing, so `extraVictims` may be negative.
    */
-  #gangsAmong(victims: readonly TaskView[]): { stopped: number; further: number } {
-    const cost = { stopped: 0, further: 0 };
+  #gangsAmong(victims: readonly TaskView[]): { stopped: number; extraVictims: number } {
+    const cost = { stopped: 0, extraVictims: 0 };
     const members = victims.filter((task) => this.standingOf(task).gang !== undefined);
     if (members.length === 0) return cost;
     for (const ofGang of Map.groupBy(members, ({ jobUid }) => jobUid).values()) {
       const task = ofGang[0] as TaskView;
-      const lost = Map.groupBy(ofGang, (member) => this.#minimumKey(member));
-      const survives = [...lost.values()].every(
+      const byMinimum = Map.groupBy(ofGang, (member) => this.#minimumKey(member));
+      const survives = [...byMinimum.values()].every(
         (alike) => this.spareMembers(alike[0] as TaskView) >= alike.length,
       );
       if (survives) continue;
@@ -201,7 +193,7 @@ export class VictimOrder {
         (this.#lostMembers.get(task.jobUid) ?? 0) > 0;
       const stopped = isAlreadyBroken ? 0 : left;
       cost.stopped += stopped;
-      cost.further += stopped - ofGang.length;
+      cost.extraVictims += stopped - ofGang.length;
     }
     return cost;
   }

@@ -1,12 +1,3 @@
-/**
- * Explains why a framework gets no offers, and why its tasks wait (`explainFramework`).
- *
- * A framework can list the tasks that it waits for in the Mesos call REQUEST. If it does not, Mezzo
- * *assumes* that it waits for a task of its stated size, or *guesses* the size from its last task.
- * A *line* is a set of equal waiting tasks. If a framework leaves room unused that Mezzo has made for
- * it, a *back-off* pauses further evictions for it.
- */
-
 import { describeFrameworkNote, describeNeeds } from '../../../../common/explain/frameworkNotes.ts';
 import { describeWait } from '../../../../common/explain/waits/describeWait.ts';
 import { storeCauses } from '../../../../common/explain/waits/storeCauses.ts';
@@ -58,10 +49,7 @@ interface Subject extends Sources {
 /** Maximum number of lines that one answer explains. Each explanation may evaluate every agent. */
 const MAX_EXPLAINED = 5;
 
-/**
- * Explains, by role, why a framework gets no more offers and why its tasks wait. Returns undefined
- * if it is not connected.
- */
+/** Explains, by role, why a framework gets no offers and why its tasks wait; undefined if it is not connected. */
 export function explainFramework(
   sources: Sources,
   id: FrameworkId,
@@ -82,13 +70,13 @@ export function explainFramework(
     const role = rolePath(reasons.role);
     if (!wanted.has(role)) return { ...reasons, waitingTasks: 0, waiting: [], notes: [] };
     const lines = byRole.get(role) ?? [];
-    const next = assumed.get(role);
+    const assumedLine = assumed.get(role);
     const leftOut = countTasks(lines.filter((line) => !explained.has(line)));
     const notes: FrameworkNote[] = leftOut > 0 ? [{ code: 'TasksLeftOut', count: leftOut }] : [];
-    if (!demand.hasRequested()) notes.push(...notesOnAssumption(subject, role, next));
+    if (!demand.hasRequested()) notes.push(...notesOnAssumption(subject, role, assumedLine));
     else if (lines.length === 0) notes.push({ code: 'NothingRequested' });
-    if (next && explained.has(next))
-      notes.push({ code: 'AssumedTaskWaits', causes: reportOnLine(subject, next).causes });
+    if (assumedLine && explained.has(assumedLine))
+      notes.push({ code: 'AssumedTaskWaits', causes: reportOnLine(subject, assumedLine).causes });
     notes.push(...notesOnBackOff(demand, role), ...notesOnOffers(subject, role));
     return {
       ...reasons,
@@ -193,6 +181,7 @@ function* notesOnAssumption(
     yield { code: 'NoGpuCapability' };
 }
 
+/** If a framework leaves room unused that was made for it, a *back-off* pauses further evictions for it. */
 function notesOnBackOff(demand: FrameworkDemand, role: RolePath): readonly FrameworkNote[] {
   const { pausedUntilMs: untilMs, backOff } = demand.historyOf(role);
   if (untilMs === undefined) return [];

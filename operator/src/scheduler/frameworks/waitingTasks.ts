@@ -29,8 +29,7 @@ export type HeldOn = (instance: number) => AgentId | undefined;
 const keyOf = memoize((need: Need) => stableJson(need));
 
 /**
- * The tasks that one framework waits for. A task is either *requested* in the framework's call
- * REQUEST, or *assumed* by Mezzo. Each has a number, `instance`, under which room is held for it.
+ * The tasks that one framework waits for. Each has a number, `instance`, under which room is held for it.
  *
  * Neither a REQUEST nor a launch names a task, so tasks are matched by their *needs*: role, size and
  * template. A task with held room keeps its number for as long as possible, so that the room is not
@@ -60,13 +59,14 @@ export class WaitingTasks {
     );
     const former = Map.groupBy(heldFirst, ({ need }) => keyOf(need));
     const wanted = Map.groupBy(needs, keyOf);
+    // An *orphan* is an assumed task that is not wanted any more, but still has held room.
     const orphans = new Set(
       heldFirst.filter(
         (task) => isHeld(task) && task.need.source !== 'requested' && !wanted.has(keyOf(task.need)),
       ),
     );
     const wantedSizes = lazy(() => new Set(needs.map(({ resources }) => sizeKey(resources))));
-    const numberFor = ({ role, resources }: Need): number => {
+    const takeNumberFor = ({ role, resources }: Need): number => {
       // Room of a size that is still wanted goes only to a task of exactly that size.
       const suits = ({ resources: held }: Need) =>
         wantedSizes().has(sizeKey(held)) ? equal(resources, held) : fits(resources, held);
@@ -78,9 +78,9 @@ export class WaitingTasks {
     const all = [...wanted].flatMap(([key, equals]) => {
       const kept = former.get(key) ?? [];
       // Equal needs must be one object, so a new task shares the need of the first equal one.
+      const shared = kept[0]?.need ?? equals[0];
       return equals.map(
-        (need, at) =>
-          kept[at] ?? { need: kept[0]?.need ?? equals[0] ?? need, instance: numberFor(need) },
+        (need, at) => kept[at] ?? { need: shared ?? need, instance: takeNumberFor(need) },
       );
     });
     if (!isSameList(all, this.all)) this.all = all;
@@ -111,9 +111,9 @@ export class WaitingTasks {
     const inRole = this.all.filter(
       ({ need }) => need.role === role && isEmpty(need.revocable) === isEmpty(launch.revocable),
     );
-    const same = inRole.filter(({ need }) => isSame(need));
-    // A pass may be planning for the first tasks, so the last ones go first.
-    const candidates = same.length > 0 ? same.toReversed() : inRole;
+    const exact = inRole.filter(({ need }) => isSame(need));
+    // Of equal tasks without held room, the last goes first, because a pass may be planning for the first.
+    const candidates = exact.length > 0 ? exact.toReversed() : inRole;
     const task =
       candidates.findLast(({ instance }) => offered.has(instance)) ??
       candidates.findLast(({ instance }) => heldOn(instance) === agent) ??

@@ -43,11 +43,11 @@ export interface ReplacementSources {
 type Terms = Pick<Replacement, 'cause' | 'heir' | 'hasLeftRoom' | 'hasLapsed'>;
 
 /**
- * When a task of a service stops, Mezzo keeps its room and quota for its successor. A `Replacement`
- * records that. This class watches Pods to begin and complete these records. One begins when:
+ * A `Replacement` records that a stopped task's room and quota are kept for its successor. This class
+ * watches Pods to begin and complete these records. One begins when:
  * - an update stops a job's task, or the task fails while its role is above a limit,
  * - another party, such as a drain, takes a job's task, or
- * - a guest is deleted or evicted, and its owner will replace it. Its room is then a *vacancy*.
+ * - a guest is deleted or evicted, and its owner will replace it.
  *
  * A replacement is complete when the instance has a live Pod again.
  */
@@ -125,28 +125,27 @@ export class Replacements {
    * ago.
    */
   see(pod: Pod, hasJustChanged = false): void {
-    const old = chargedTaskOf(pod);
-    if (old?.jobKey === undefined) return;
-    const { jobKey } = old;
+    const task = chargedTaskOf(pod);
+    if (task?.jobKey === undefined) return;
+    const { jobKey } = task;
     const isStale = !hasJustChanged && this.#isStale(pod);
-    if (isStale || !this.isOld(pod)) this.#complete(old, jobKey);
-    else if (leavesRoom(pod)) this.#seeVacancy(old);
-    else if (isTakenFromJob(pod) && !hasFailedWithoutQuota(this.#sources, pod)) {
-      if (this.#leavesAnything(old))
-        this.begin({ jobKey, old, successor: old, ...evictionOf(pod) });
-    } else {
+    if (isStale || !this.isOld(pod)) return this.#complete(task, jobKey);
+    const isGuestWithVacancy = leavesRoom(pod);
+    if (isGuestWithVacancy) return this.#seeVacancy(task);
+    const isTakenByOthers = isTakenFromJob(pod) && !hasFailedWithoutQuota(this.#sources, pod);
+    if (!isTakenByOthers) {
       const cause = isReplaced(pod) ? 'update' : 'failure';
-      this.begin({ jobKey, old, successor: successorOf(old), cause });
-    }
+      this.begin({ jobKey, old: task, successor: successorOf(task), cause });
+    } else if (this.#leavesAnything(task))
+      this.begin({ jobKey, old: task, successor: task, ...evictionOf(pod) });
   }
 
-  #complete(old: TaskView, jobKey: string): void {
-    const key = { jobKey, instance: old.instance };
-    if (!old.terminal) this.drained.delete(holdKey(key));
-    // A task of a later generation completes the replacement, even if that task has already
-    // ended. A new leader may never have seen it running.
-    const isSuccessor = old.generation > (this.all.get(key)?.replacement.old.generation ?? 0);
-    if (!old.terminal || isSuccessor) this.all.delete(key);
+  #complete(task: TaskView, jobKey: string): void {
+    const key = { jobKey, instance: task.instance };
+    if (!task.terminal) this.drained.delete(holdKey(key));
+    // A successor counts even if it has ended, because a new leader may never have seen it running.
+    const isSuccessor = task.generation > (this.all.get(key)?.replacement.old.generation ?? 0);
+    if (!task.terminal || isSuccessor) this.all.delete(key);
   }
 
   /**
@@ -158,8 +157,8 @@ export class Replacements {
     if (!isTakenGuest(old.pod)) this.addGuest(old, { cause: 'update' });
     else if (this.#sources.hasEvicted?.(uid)) {
       const ofOwner = this.all.ofOwner(ownerKeyOfPod(old.pod) ?? '');
-      if (!ofOwner.some((each) => each.replacement.old.pod.metadata.uid === uid))
-        this.#countTaken(old);
+      const isForOwnRollout = ofOwner.some((each) => each.replacement.old.pod.metadata.uid === uid);
+      if (!isForOwnRollout) this.#countTaken(old);
     } else if (!this.storedKeys.has(uid) && this.#leavesAnything(old))
       this.addGuest(old, evictionOf(old.pod));
   }
@@ -205,10 +204,7 @@ export class Replacements {
   }
 }
 
-/**
- * Instance numbers for the successors of guests start here, far above the numbers of a PodSet's
- * other Pods.
- */
+/** The instance numbers of guests' successors start here, far above those of a PodSet's other Pods. */
 export const FIRST_SUCCESSOR = MAX_INDEX / 2;
 
 /** True if a guest was evicted, or is lost with its node and its successor need not wait for it. */
@@ -219,18 +215,15 @@ const isTakenGuest = (pod: Pod): boolean =>
 /** True if a Pod is new, has been admitted, or begins to leave. */
 function mayBeginOrComplete(event: CacheEvent<Pod>): boolean {
   if (event.kind !== 'modified') return event.kind === 'added';
-  const { object, previous } = event;
-  if (previous.guest?.isWaiting === true) return !neverRuns(object);
-  if (object.guest !== undefined)
-    return leavesRoom(object) && !leavesRoom(previous) && !previous.metadata.deletionTimestamp;
-  if (isReplaced(object) !== isReplaced(previous)) return true;
-  if (isTakenFromJob(object))
-    return (
-      !isTakenFromJob(previous) &&
-      previous.metadata.deletionTimestamp === undefined &&
-      !hasEnded(previous)
-    );
-  return !isReplaced(object) && hasEnded(object) && !hasEnded(previous);
+  const { object: pod, previous } = event;
+  if (previous.guest?.isWaiting === true) return !neverRuns(pod);
+  if (pod.guest !== undefined)
+    return leavesRoom(pod) && !leavesRoom(previous) && !previous.metadata.deletionTimestamp;
+  const wasDeleted = previous.metadata.deletionTimestamp !== undefined;
+  // A job's task leaves because an update replaces it, another party takes it, or it ends by itself.
+  if (isReplaced(pod) !== isReplaced(previous)) return true;
+  if (isTakenFromJob(pod)) return !isTakenFromJob(previous) && !wasDeleted && !hasEnded(previous);
+  return !isReplaced(pod) && hasEnded(pod) && !hasEnded(previous);
 }
 
 /** True if the Pod is a job's task and has ended by itself. */

@@ -16,9 +16,8 @@ interface Options {
 }
 
 /**
- * A *promise* is quota that is set aside for a successor whose room is held only in part, or not at
- * all. `decideSuccessorHold` stores it in the successor's `Replacement`. This class lists the
- * promises of the successors that have not been launched, and caches them by workload.
+ * A successor whose room is held only in part, or not at all, has a promise in its `Replacement`.
+ * This class lists the promises of the successors that have not been launched, cached by workload.
  */
 export class SuccessorPromises {
   readonly #options: Options;

@@ -13,10 +13,7 @@ import type { GatheredState } from './gatherPreemption.ts';
 import type { PlannedTask } from './plan.ts';
 import type { PlanTools } from './planTools.ts';
 
-/**
- * Maximum number of agents and tasks that one call of `divideComingRoom` may examine. Any room that
- * is left is assigned later in the pass, when each waiting group searches for itself.
- */
+/** Bounds one call. Any room that is left is assigned later, when each group searches for itself. */
 const MAX_VISITS = 50_000;
 
 /**

@@ -34,48 +34,47 @@ export interface CheckedHold extends Verdict {
 }
 
 /**
- * Enters the holds that cover all that their instance needs in the forecast of a pass, in the given
- * order. The forecast is the cluster once all terminating tasks and victims have ended. Returns for
- * each hold whether its instance may start there, must wait, or will never be able to start.
+ * A hold is *whole* if it covers all that its instance needs. Enters such holds in the forecast, in the
+ * given order. Returns for each whether its instance may start there, must wait, or can never start.
  */
 export function enterWholeHolds(
   forecast: Forecast,
   requests: readonly HoldRequest[],
   { workloads, handovers }: { readonly workloads: Workloads; readonly handovers: Handovers },
 ): CheckedHold[] {
-  const groups = new Set<TaskGroup>();
+  const enteredGroups = new Set<TaskGroup>();
   const agentsWithReadyHold = new Set<string>();
   // The room of these victims is already subtracted from their own holds, so no hold defers it.
   const allVictims = victimsOnOwnAgent(requests);
   const verdicts = requests.map((request): CheckedHold => {
-    const pending = request.group ?? pendingGroupOf(workloads, request);
-    const isPending = pending !== undefined;
+    const pendingGroup = request.group ?? pendingGroupOf(workloads, request);
+    const isPending = pendingGroup !== undefined;
     if (!isPending && isBlockedPreemptor(workloads, request))
       return { target: request, state: 'waiting', whyBroken: CANNOT_START };
     const { replaces } = request;
-    const needs = pending ?? substituteFor(workloads, request, request.victims);
+    const needs = pendingGroup ?? substituteFor(workloads, request, request.victims);
     const firmNeeds = isEmpty(needs.revocable) ? needs : withoutRevocable(needs);
     const group = replaces === undefined ? firmNeeds : { ...firmNeeds, replaces };
-    groups.add(group);
+    enteredGroups.add(group);
     // Skip the topology spread check for a gang that is starting. The spread depends on all
     // members, and the members that need no victims are not in the forecast yet.
     const ignoresSpread = workloads.get(request.jobKey)?.records.gathering?.phase === 'Starting';
 
-    // If an earlier hold on this agent is ready to use, this hold *defers* the room that terminating
-    // tasks still use, and waits. To hold that room now would count it twice, and the agent would
-    // seem too full for the instance of the earlier hold.
+    // Example: an agent has 2 free CPUs, held for A, and a terminating task on 2 more. B's hold *defers*
+    // those 2 and waits. Otherwise they would count twice, and the agent would seem too full for A.
     const stillUsed = lazy(() => roomStillUsed(forecast, request, allVictims, group));
     const deferred = agentsWithReadyHold.has(request.agent) ? stillUsed() : {};
     const mayStopOldTask = awaitsOnlyItsOldTask(request) && isEmpty(stillUsed());
 
     const verdict = placeWhole(forecast, request, { group, isPending, ignoresSpread, handovers });
     const mayStart = verdict.isFree === true && request.victims.length === 0;
-    if (isPending && (mayStart || mayStopOldTask)) agentsWithReadyHold.add(request.agent);
+    const isReady = isPending && (mayStart || mayStopOldTask);
+    if (isReady) agentsWithReadyHold.add(request.agent);
     if (isEmpty(deferred)) return { ...verdict, target: request };
     const deferredFor = leavingExcept(forecast, request.agent, allVictims);
     return { ...verdict, target: request, state: 'waiting', deferred, deferredFor };
   });
-  for (const group of groups) forecast.forget(group);
+  for (const group of enteredGroups) forecast.forget(group);
   return verdicts;
 }
 
@@ -126,10 +125,7 @@ interface HeldInstance {
   readonly handovers: Handovers;
 }
 
-/**
- * Enters the instance in the forecast as if it were running. If the instance will not be able to
- * start on the held agent, returns the reason instead.
- */
+/** Enters the instance in the forecast as if it ran, unless it will never be able to start there. */
 function placeWhole(
   forecast: Forecast,
   request: HoldRequest,
@@ -152,7 +148,8 @@ function placeWhole(
   // Some holds keep their room even against a guarantee, unless the instance has grown since.
   const outranksGuarantees =
     request.purpose.yieldsTo === 'nothing' && fits(group.resources, request.resources);
-  if (obstacle !== undefined && !(isKeptForGuarantee && outranksGuarantees))
+  const ignoresObstacle = isKeptForGuarantee && outranksGuarantees;
+  if (obstacle !== undefined && !ignoresObstacle)
     return broken(`cannot start on ${request.agent}, which ${describeRefusal(obstacle)}`);
   const { awaitsQuota, awaitsTasks } = isKeptForGuarantee
     ? { awaitsQuota: false, awaitsTasks: true }

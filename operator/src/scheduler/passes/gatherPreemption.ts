@@ -45,9 +45,8 @@ export interface PreemptionSources extends IndexSources {
 export type GatheredState = PreemptionState & EnteredHolds;
 
 /**
- * Builds the state from which preemptions are decided. Its *forecast* is the cluster as it will soon
- * be: terminating tasks and victims count as gone, and each hold counts as a running task, unless the
- * hold can no longer be used.
+ * Builds the state from which preemptions are decided. In its forecast, terminating tasks and victims
+ * count as gone, and each hold that can still be used counts as a running task.
  * Input: `imagined` describes tasks that do not wait yet, for an update or a what-if question.
  */
 export function gatherPreemption(
@@ -71,14 +70,7 @@ export function gatherPreemption(
     .filter((request) => !isAssumed(request) || request.jobKey !== imagined?.group.jobKey);
   const servedFirst = lazy(sources.scheduler.servedFirst);
   const gathered = allocation.snapshot();
-  // The tasks that count as gone. The old task of a successor that must preempt is not among them:
-  // the successor needs its quota, and no hold keeps that if the old task's agent is closed.
-  const ending = leavingTasks(world, nowMs)
-    .filter((task) => !(isReplaced(task.pod) && successorOf(task).needsVictims))
-    .concat(requests.flatMap((request) => request.victims))
-    .filter((task) => isReachable(agentsById(gathered.snapshot.agents).get(task.agent)))
-    .filter((task) => !isStuckTerminating(task.pod, nowMs))
-    .filter((task) => index.stockOn(task.agent).tasks.includes(task));
+  const ending = endingTasks(sources, gathered, requests, nowMs);
   const quotaAt = memoize((at: GatheredSnapshot) => quotaOfTasks(index, at, roles, requests));
   const readsQuota = !sources.ignoresQuota && roles.some(hasQuota);
   const tasksOf = (jobUid: string) => world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
@@ -113,6 +105,22 @@ export function gatherPreemption(
     accumulated: holds.accumulated,
   });
   return { forecast, order, budgets, ...entered };
+}
+
+/** Returns the tasks that count as gone: terminating tasks and victims, if they can really end. */
+function endingTasks(
+  { world, index }: Pick<PreemptionSources, 'world' | 'index'>,
+  { snapshot }: GatheredSnapshot,
+  requests: readonly HoldRequest[],
+  nowMs: number,
+): readonly TaskView[] {
+  // The old task of a successor that must preempt stays, because the successor needs its quota.
+  return leavingTasks(world, nowMs)
+    .filter((task) => !(isReplaced(task.pod) && successorOf(task).needsVictims))
+    .concat(requests.flatMap((request) => request.victims))
+    .filter((task) => isReachable(agentsById(snapshot.agents).get(task.agent)))
+    .filter((task) => !isStuckTerminating(task.pod, nowMs))
+    .filter((task) => index.stockOn(task.agent).tasks.includes(task));
 }
 
 /** Returns the terminating tasks that are not stuck, and either end soon or were preempted. */
@@ -157,10 +165,7 @@ function besideHolds(offer: Offer, requests: readonly HoldRequest[]): Rescindabl
   };
 }
 
-/**
- * Returns the quota that tasks use; holds and offers do not count. `roles` differs from the
- * snapshot's roles only in a what-if question.
- */
+/** Returns the quota that tasks use, without holds and offers. `roles` may be those of a what-if question. */
 function quotaOfTasks(
   index: PreemptionSources['index'],
   gathered: GatheredSnapshot,
@@ -170,15 +175,16 @@ function quotaOfTasks(
   const { agents, sums, roles: actual } = gathered.snapshot;
   // The running sums track preemptible tasks and tiers only while the real roles need them.
   const features = [hasReclaim, countsPreemptible, hasTierLimits];
-  const ofTasks =
-    sums && features.every((isUsedBy) => isUsedBy(roles) === isUsedBy(actual))
-      ? sums.withoutHolds()
-      : { agents, roles, frameworks: [], filters: [], allocations: index.condensed(agents) };
+  const areSumsUsable = sums && features.every((isUsedBy) => isUsedBy(roles) === isUsedBy(actual));
+  const ofTasks = areSumsUsable
+    ? sums.withoutHolds()
+    : { agents, roles, frameworks: [], filters: [], allocations: index.condensed(agents) };
   // The forecast has a task for each hold that covers its whole instance. If that task is a successor,
   // quota is also set aside for it, and it must not count twice.
-  const started = new Set(requests.filter(isWhole).map(holdKey));
+  const inForecast = new Set(requests.filter(isWhole).map(holdKey));
   const ledger = ledgerWithoutHolds(gathered).filter(
-    ({ jobKey, instance }) => instance === undefined || !started.has(holdKey({ jobKey, instance })),
+    ({ jobKey, instance }) =>
+      instance === undefined || !inForecast.has(holdKey({ jobKey, instance })),
   );
   return { ...quotaUseOf(ofTasks, ledger), roles };
 }

@@ -29,7 +29,6 @@ export class LastOutcomes {
   // `publish` derives the next three fields from `#outcomes`.
   /** The failed search that each workload was last asked to report. */
   readonly #failureByJob = new Map<string, Outcome>();
-  /** The workloads that have an outcome with `forgoesVictims`. */
   #forgoing: ReadonlySet<string> = new Set();
   #unmetNeeds: ReadonlySet<string | undefined> = new Set();
 
@@ -70,8 +69,9 @@ export class LastOutcomes {
   /** Returns the group's last outcome, unless time or a change of the group has outdated it. */
   validFor(contender: Contender): Outcome | undefined {
     const outcome = this.#outcomes.get(searchKeyOf(contender));
+    // Without a version, the group must search again even if nothing has changed.
+    if (outcome?.version === undefined) return undefined;
     const isOutdated =
-      outcome?.version === undefined ||
       (outcome.changesAtMs ?? Number.POSITIVE_INFINITY) <= this.#tools.clock.nowMs() ||
       outcome.unmetNeeds !== needsOf(contender.tasks[0].group).needs ||
       outcome.stopsNothing !== contender.stopsNothing ||
@@ -139,16 +139,23 @@ export class LastOutcomes {
 
   /** Asks each workload whose reason for waiting has changed to update its status. */
   publish(): void {
-    const { workloads, recorder } = this.#tools;
     this.#unmetNeeds = new Set(this.#outcomes.values().map(({ unmetNeeds }) => unmetNeeds));
+    this.#publishForgoing();
+    this.#publishFailures();
+  }
 
+  #publishForgoing(): void {
+    const { workloads } = this.#tools;
     const wereForgoing = this.#forgoing;
     this.#forgoing = new Set(
       [...this.#outcomes.values()].flatMap((each) => (each.forgoesVictims ? each.jobKey : [])),
     );
     for (const key of [...wereForgoing, ...this.#forgoing])
       if (wereForgoing.has(key) !== this.#forgoing.has(key)) workloads.get(key)?.requestReport();
+  }
 
+  #publishFailures(): void {
+    const { workloads, recorder } = this.#tools;
     const failures = new Map<string, Outcome>();
     for (const each of this.#outcomes.values()) if (each.noPlan) failures.set(each.jobKey, each);
     for (const key of new Set([...this.#failureByJob.keys(), ...failures.keys()])) {
@@ -156,7 +163,8 @@ export class LastOutcomes {
       const failure = failures.get(key);
       const warning = warningOf(failure);
       const hasSameCauses = equalJson(failure?.noPlan?.causes, before?.noPlan?.causes);
-      if (hasSameCauses && (!warning || warningOf(before))) continue;
+      const beginsToWarn = hasSameCauses && Boolean(warning) && !warningOf(before);
+      if (hasSameCauses && !beginsToWarn) continue;
       if (failure === undefined) this.#failureByJob.delete(key);
       else this.#failureByJob.set(key, failure);
       const workload = workloads.get(key);

@@ -24,8 +24,7 @@ export function newRecord(
 ): Preemption {
   const { agent, victims } = plan;
   const rule = plan.rule ?? (victims.length > 0 ? 'TierAboveVictims' : 'NoVictims');
-  // A record's id is `<podName>.<attempt>` and may have at most 253 characters, so leave room for
-  // the suffix.
+  // The id `<podName>.<attempt>` may have at most 253 characters.
   const podName = task.podName.slice(0, 245);
   // The next attempt number follows the highest one in the stored ids. Counting the records would
   // be wrong, because older records may have been dropped.

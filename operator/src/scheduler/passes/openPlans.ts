@@ -104,11 +104,11 @@ export class OpenPlans {
     store: (isValid: Promise<boolean>) => Promise<Committed>,
   ): Promise<Committed> {
     const { jobKey, role } = rooms[0] as PlannedRoom;
-    const needed = [...this.#open.values()].filter((earlier) => countsOn(plan, rooms, earlier));
+    const countedOn = [...this.#open.values()].filter((earlier) => countsOn(plan, rooms, earlier));
     const isValid = Promise.all(
-      needed.map((earlier) => {
-        const isSeen = hasSeenHoldsOf(plan, earlier);
-        return earlier.isStored.then((isStored) => isStored && isSeen);
+      countedOn.map((earlier) => {
+        const hasSeenItsHolds = hasSeenHoldsOf(plan, earlier);
+        return earlier.isStored.then((isStored) => isStored && hasSeenItsHolds);
       }),
     ).then((all) => all.every(Boolean));
     const { promise: isStored, resolve } = Promise.withResolvers<boolean>();
@@ -136,11 +136,12 @@ export class OpenPlans {
   ): void {
     this.#open.delete(jobKey);
     if (end === 'conflicted' || end === 'failed') this.#failures.set(jobKey, end);
-    const toSearch = end === 'stored' ? [] : [...this.#searchedRoles];
-    if (toSearch.length > 0) this.version += 1;
-    if (end === 'conflicted' || end === 'outdated') toSearch.push(role);
+    const misledRoles = end === 'stored' ? [] : [...this.#searchedRoles];
+    if (misledRoles.length > 0) this.version += 1;
+    const ownRetry = end === 'conflicted' || end === 'outdated' ? [role] : [];
     if (end === 'stored') this.#wake({ kind: 'checkHolds' });
-    for (const each of [...toSearch, ...postponedRoles]) this.#wake({ kind: 'search', role: each });
+    for (const each of [...misledRoles, ...ownRetry, ...postponedRoles])
+      this.#wake({ kind: 'search', role: each });
     if (this.#open.size === 0) this.#searchedRoles.clear();
   }
 }

@@ -27,9 +27,8 @@ export interface AgentSize {
 }
 
 /**
- * Returns what each placeholder, a Pod that makes an autoscaler add a node, must request beyond its
- * task. An autoscaler leaves room on a new node only for DaemonSets. If Mezzo's `perAgent` jobs make
- * that node too small for the task, it adds such nodes for ever.
+ * Returns what each placeholder must request beyond its task. An autoscaler leaves room on a new node
+ * only for DaemonSets. If `perAgent` jobs make that node too small, it adds such nodes for ever.
  *
  * Example: a task needs 7 CPUs, a node has 8, and `perAgent` jobs take 2. The placeholder asks for 9.
  *

@@ -27,9 +27,8 @@ interface Cluster {
 const MAX_REMEMBERED = 1_000;
 
 /**
- * Enlarges placeholders, the Pods that make an autoscaler add nodes, by the *overhead* of `perAgent`
- * jobs. These run on every node, and an autoscaler does not know them, so it may add a node that is
- * too small for the task (`decideOverhead`).
+ * Enlarges placeholders by the *overhead* of `perAgent` jobs. These run on every node, and an
+ * autoscaler does not know them, so it may add a node that is too small for the task.
  *
  * Each overhead is remembered until a `perAgent` job changes. The autoscaler removes the node that
  * showed the overhead, and must not add such a node again.
@@ -54,10 +53,7 @@ export class PerAgentRoom {
   }
 }
 
-/**
- * Groups the agents by the room that they would have without tasks, and by what `perAgent` jobs take
- * of it.
- */
+/** Groups the agents by their room without tasks, and by what `perAgent` jobs take of it. */
 function gatherSizes({ world, snapshot }: Cluster): readonly AgentSize[] {
   const pods = perAgentJobs(world)
     .flatMap(({ metadata }) => world.pods.byIndex('jobUid', metadata.uid ?? ''))

@@ -37,10 +37,7 @@ export function decideQuotaRoom(charges: readonly QuotaCharge[]): QuotaRoom | un
   return least;
 }
 
-/**
- * One entry of a ResourceQuota, such as `requests.cpu`, with the amount that one Pod needs and the
- * amount that is still free.
- */
+/** One entry of a ResourceQuota, such as `requests.cpu`, with what one Pod needs and what is free. */
 export interface QuotaCharge {
   /** `namespace/quota/entry`, which is unique in the cluster. */
   readonly key: string;
@@ -81,9 +78,7 @@ export function quotaCharges(
     });
 }
 
-/**
- * Converts an amount of a quota entry, such as `requests.cpu`, to Mezzo's resource name and unit.
- */
+/** Converts an amount of a quota entry, such as `requests.cpu`, to Mezzo's resource name and unit. */
 const parseEntry = (entry: string, text: string): Resources =>
   resourcesFromKube({ [entry.replace(/^(requests|limits)\./, '')]: text });
 
@@ -98,10 +93,7 @@ function usageOf({ spec }: Pod, entry: string): number {
   return amountOf(entry.startsWith('limits.') ? limitsOf(spec) : requestsAsked(spec), name);
 }
 
-/**
- * Returns the Pod's total limits. Kubernetes sums limits in the same way as requests, so this
- * function reuses `requestsAsked`. Given a Pod without requests, `requestsAsked` sums the limits.
- */
+/** Kubernetes sums limits like requests, and `requestsAsked` takes the limits of a Pod without requests. */
 function limitsOf(spec: Pod['spec']): Resources {
   const onlyLimits = (container: Container): Container => ({
     ...container,

@@ -1,12 +1,7 @@
-/**
- * A *burst* is a limited time in which a workload may exceed its role's fair share, because one of
- * its tasks, or its gang, is larger than that share. The workload first accumulates room (phase
- * `Gathering`), and then runs (phase `Running`). The roles that were *ahead*, which means that they
- * had lately used more, cannot reclaim that room. Other roles can, and that ends the burst.
- *
- * A burst *follows* another burst of its role if it takes over that burst's room, and so need not
- * accumulate any. Each pass calls `decideBurstStep` for each burst (see `Bursts.review`).
- */
+// A workload with a burst first accumulates room (phase `Gathering`), and then runs (phase `Running`).
+// The roles that were *ahead*, which means that they had lately used more, cannot reclaim that room.
+// Other roles can, and that ends the burst. A burst *follows* another burst of its role if it takes
+// over that burst's room, and so need not accumulate any.
 
 import { describeWait } from '../../../../../common/explain/waits/describeWait.ts';
 import type { WaitCause } from '../../../../../common/model/causes/waitCause.ts';
@@ -60,18 +55,22 @@ export function decideBurstStep(record: Burst, facts: StepFacts): BurstStep | un
     ...(!follows && { event: { reason: 'BurstEnded', note } }),
   });
   if (burst.phase === 'Gathering' && runs) {
-    const usualMs = facts.lengthMs(follows ? 0 : nowMs - parseTime(burst.since));
+    const accumulatedMs = follows ? 0 : nowMs - parseTime(burst.since);
+    const usualMs = facts.lengthMs(accumulatedMs);
     return startBurst(burst, nowMs, Math.max(usualMs, declaredEndMs - nowMs));
   }
   if (takenBy !== undefined) return end(`the burst is over, because ${describeTaker(takenBy)}`);
-  if (!runs && !gathering && !facts.mayHoldRoom())
+  const hasNoRoom = !runs && !gathering && !facts.mayHoldRoom();
+  if (hasNoRoom)
     return end(
       'the burst is over, because the work neither runs nor has reserved capacity any more',
     );
-  if (burst.phase === 'Gathering' && gathering?.phase === 'Starting') return undefined;
+  const isAboutToRun = burst.phase === 'Gathering' && gathering?.phase === 'Starting';
+  if (isAboutToRun) return undefined;
   // Extend the burst to the time limit of its tasks, which may be known only once all Pods have
   // started. Do so only in the first hour, or a queue of short tasks would stretch it to a day.
-  if (declaredEndMs > parseTime(burst.until) && nowMs < parseTime(burst.since) + PHASE.shortestMs)
+  const tasksRunLonger = declaredEndMs > parseTime(burst.until);
+  if (tasksRunLonger && nowMs < parseTime(burst.since) + PHASE.shortestMs)
     return { records: { burst: { ...burst, until: isoTime(declaredEndMs) } } };
   const isOver = nowMs >= parseTime(burst.until) || (facts.isFollowing && facts.hasCaughtUp());
   if (!isOver) return undefined;

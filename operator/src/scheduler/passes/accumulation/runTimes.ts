@@ -1,13 +1,11 @@
-/**
- * A large task accumulates room on the agents whose tasks will end soonest. This file tells that
- * search (`decidePlaces`) when each running task is expected to end.
- */
+// A large task accumulates room on the agents whose tasks will end soonest. This file tells that
+// search (`decidePlaces`) when each running task is expected to end.
 
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { lazy, memoize } from '../../../../../common/model/memo.ts';
 import type { PlacesInput } from '../../../placement/accumulation/decidePlaces.ts';
-import type { Reclaimers } from '../../../placement/accumulation/wouldBeReclaimed.ts';
 import {
+  type Reclaimers,
   rightsAsWhole,
   wouldBeReclaimed,
 } from '../../../placement/accumulation/wouldBeReclaimed.ts';
@@ -25,10 +23,10 @@ export interface Outlook extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
   readonly reclaimers: Reclaimers;
 }
 
-/**
- * Returns `PlacesInput.endOf`: a function that gives the time by which a task will have ended. The
- * function caches the deadlines of workloads, so use it for one pass only.
- */
+/** The end of a task that will go, at an unknown time. A task that stays has the end undefined. */
+const SOME_TIME = Number.POSITIVE_INFINITY;
+
+/** Returns a function that tells by when a task will have ended. It caches, so use it for one pass only. */
 export function endsIn(
   workloads: Workloads,
   nowMs: number,
@@ -62,14 +60,9 @@ const endingBy = memoize((endOf: PlacesInput['endOf']) =>
 export function placesInput(
   state: PreemptionState,
   group: TaskGroup,
-  {
-    nowMs,
-    endOf,
-    reclaimers,
-    pool,
-    stopsNothing = false,
-  }: Outlook & Pick<Terms, 'stopsNothing' | 'pool'>,
+  outlook: Outlook & Pick<Terms, 'stopsNothing' | 'pool'>,
 ): PlacesInput {
+  const { nowMs, endOf, reclaimers, pool, stopsNothing = false } = outlook;
   const rights = rightsAsWhole(state, group, { isLastResort: true, stopsNothing, pool });
   // `mayReclaim` is not cached, because its result changes during the search. Once the search has
   // removed a role's borrowed tasks from the forecast, the role's other tasks are protected.
@@ -77,24 +70,27 @@ export function placesInput(
     rights.isOwed && rights.ruleFor(task) !== undefined && !state.budgets.limitOf(task.pod);
   const { forecast } = state;
   const { index } = forecast;
-  const hasVictims = lazy(() =>
+  const victimTest = lazy(() =>
     index.agentsWith(rights.isOwed ? rights.kinds() : [], forecast.agents.size),
   );
-  // A task in another role's burst (a permitted excess over its share) counts as never ending. The
+  // A task in another role's burst counts as never ending. The
   // burst may last hours and pass its room to further work, so room beside it would idle in vain.
   const isInOtherBurst = (task: TaskView): boolean =>
     task.role !== group.role && forecast.bursts.has(task);
   const endingAmong = endingBy(endOf);
   return {
     forecast,
-    hasEnding: ({ id }) => hasVictims()(id) || endingAmong(index.stockOn(id).tasks).length > 0,
+    hasEnding: ({ id }) => {
+      const hasVictimsOn = victimTest();
+      return hasVictimsOn(id) || endingAmong(index.stockOn(id).tasks).length > 0;
+    },
     wouldBeReclaimed: (instance, mayEndFirst) =>
       wouldBeReclaimed(state, instance, reclaimers, mayEndFirst),
     group,
     nowMs,
-    // Undefined means that the task stays. Infinity means that it goes, at an unknown time.
-    endOf: (task) =>
-      (isInOtherBurst(task) ? undefined : endOf(task)) ??
-      (mayReclaim(task) ? Number.POSITIVE_INFINITY : undefined),
+    endOf: (task) => {
+      const ownEndMs = isInOtherBurst(task) ? undefined : endOf(task);
+      return ownEndMs ?? (mayReclaim(task) ? SOME_TIME : undefined);
+    },
   };
 }

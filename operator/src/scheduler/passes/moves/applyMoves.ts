@@ -30,10 +30,7 @@ interface Moves {
   readonly readyByMs: number;
 }
 
-/**
- * A *move* replaces a running task on another agent, to make room for a waiting one. This function
- * stores the chosen moves like preemptions, after the same dry runs. It changes no Pod.
- */
+/** Enters the chosen moves in the forecast, and stores them like preemptions. It changes no Pod. */
 export async function applyMoves(
   tools: PlanTools,
   pass: Pass,
@@ -45,6 +42,7 @@ export async function applyMoves(
     const task = tasks[at] as PendingTask;
     const victims = moves.map((move) => move.task);
     for (const victim of victims) forecast.toggle(victim);
+    // `occupy` places a task in the forecast, and returns the offers that must be rescinded for it.
     const rescind = moves.flatMap((move) => occupy(forecast, move.group, move.to).rescind);
     rescind.push(...occupy(forecast, group, agent).rescind);
     const stored = moves.map((move) => storedMove(move, numberOf(move)));
@@ -72,18 +70,20 @@ export async function applyMoves(
 }
 
 /**
- * Returns a function that numbers replacements. An extra instance gets the highest number of its
- * job, because the job stops that one if the move is abandoned.
+ * Returns a function that gives each replacement its instance number. An extra instance gets a number
+ * above all others of its job, because the job stops its highest instance if the move is abandoned.
  */
 function numbering({ world, workloads }: PlanTools): (move: PlannedMove) => number {
   const last = new Map<string, number>();
   return ({ task, keepsNumber, group: { jobKey } }) => {
     if (keepsNumber) return task.instance;
+    const isGuest = task.pod.guest !== undefined;
+    // The numbers from `FIRST_SUCCESSOR` on belong to the successors of guests.
     const used = [
       ...world.pods.byIndex('job', jobKey).map(taskViewOf),
       ...(workloads.get(jobKey)?.records.moves ?? []),
-    ].filter(({ instance }) => task.pod.guest === undefined || instance < FIRST_SUCCESSOR);
-    const least = last.get(jobKey) ?? (task.pod.guest ? FIRST_MOVED_GUEST : 0);
+    ].filter(({ instance }) => !isGuest || instance < FIRST_SUCCESSOR);
+    const least = last.get(jobKey) ?? (isGuest ? FIRST_MOVED_GUEST : 0);
     const next = used.reduce((highest, { instance }) => Math.max(highest, instance), least) + 1;
     last.set(jobKey, next);
     return next;

@@ -1,14 +1,13 @@
-/**
- * A waiting task may fit nowhere although the cluster has enough free room in total. For example,
- * it needs 4 CPUs, and two agents have 2 free CPUs each. If a task of 2 CPUs *moves* from one of
- * them to the other, the waiting task fits. `decideMoves` searches for such moves.
- *
- * The search tries things out in the `Forecast`, a model of the cluster: `toggle` removes a running
- * task or puts it back, `place` adds a task, and `visits` counts the effort.
- */
+// A waiting task may fit nowhere although the cluster has enough free room in total. For example, it
+// needs 4 CPUs, and two agents have 2 free CPUs each. If a task of 2 CPUs moves from one of them to the
+// other, the waiting task fits. `decideMoves` searches for such moves in the forecast, whose `toggle`
+// removes a running task or puts it back.
 
-import type { MoveHindrance } from '../../../../../common/model/causes/waitCause.ts';
-import { MOVE_HINDRANCES, type WaitCause } from '../../../../../common/model/causes/waitCause.ts';
+import {
+  MOVE_HINDRANCES,
+  type MoveHindrance,
+  type WaitCause,
+} from '../../../../../common/model/causes/waitCause.ts';
 import type { AgentId } from '../../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { poolOf } from '../../../../../common/model/pools.ts';
@@ -94,9 +93,9 @@ export function decideMoves(state: PreemptionState, question: MoveQuestion): Mov
  * Fewer tasks are better. Among equals, so are fewer tasks that stop before they are replaced.
  */
 const damageOf = (movers: readonly Mover[]): Damage => [
-  ...Array.from({ length: COUNT }, () => 0),
+  ...Array.from({ length: COUNT }, () => 0), // The criteria before the number of victims.
   movers.length,
-  0,
+  0, // The shares of the victims' roles.
   movers.filter(({ order }) => order === 'StopFirst').length,
   movers.filter(({ order }) => order === 'OneByOne').length,
 ];
@@ -143,7 +142,7 @@ class MoveSearch {
     const undo: (() => void)[] = [];
     this.#plans = [];
     for (const group of groups) {
-      const plan = this.#planAmong(group, domain);
+      const plan = this.#planInDomain(group, domain);
       if (plan === undefined || (whole === undefined && plan.moves.length === 0)) break;
       this.#plans.push(plan);
       undo.unshift(enter(this.#state.forecast, plan));
@@ -156,29 +155,29 @@ class MoveSearch {
   }
 
   /** A gang's first part stays in `domain`. Its agent decides where the other parts may run. */
-  #planAmong(group: TaskGroup, domain: readonly AllocatorAgent[]): MovePlan | undefined {
+  #planInDomain(group: TaskGroup, domain: readonly AllocatorAgent[]): MovePlan | undefined {
     const [first] = this.#plans;
     const domains =
       first === undefined || first.group === group
         ? [domain]
         : domainsBeside(this.#state.forecast, group, { anchor: first.agent, placed: this.#plans });
     for (const agents of domains) {
-      const plan = this.#planFor(group, new Set(agents));
+      const plan = this.#bestPlanOn(group, new Set(agents));
       if (plan !== undefined) return plan;
     }
     return undefined;
   }
 
   /** Returns an agent that has room already, or else the agent whose moves do the least damage. */
-  #planFor(group: TaskGroup, domain: ReadonlySet<AllocatorAgent>): MovePlan | undefined {
+  #bestPlanOn(group: TaskGroup, domain: ReadonlySet<AllocatorAgent>): MovePlan | undefined {
     const { forecast } = this.#state;
     const agents = this.#mostFreeFirst(group, domain);
     const free = agents.find((agent) => obstacleOn(forecast, group, agent) === undefined);
     if (free !== undefined) return { group, agent: free, moves: [] };
-    const targets = new Set(this.#moves.map(({ to }) => to));
+    const destinations = new Set(this.#moves.map(({ to }) => to));
     let best: MovePlan | undefined;
     let compared = 0;
-    for (const agent of agents.filter((each) => !targets.has(each))) {
+    for (const agent of agents.filter((each) => !destinations.has(each))) {
       if (best !== undefined) compared += 1;
       if (compared > MAX_AGENTS_COMPARED) break;
       if (forecast.visits >= this.#maxVisits) {
@@ -212,7 +211,9 @@ class MoveSearch {
    */
   #movesToFree(agent: AllocatorAgent, group: TaskGroup, bound: Damage | undefined) {
     const { forecast } = this.#state;
-    const movers = new Map(this.#moversOn(agent, group).map((mover) => [mover.task, mover]));
+    const movers = new Map(
+      this.#moversOrNoteWhyNot(agent, group).map((mover) => [mover.task, mover]),
+    );
     const among = (tasks: readonly TaskView[]) => tasks.flatMap((task) => movers.get(task) ?? []);
     const stuckTasks = new Set<TaskView>();
     while (movers.size > 0) {
@@ -235,8 +236,8 @@ class MoveSearch {
       if (stuck === undefined) return moves;
       movers.delete(stuck.task);
       stuckTasks.add(stuck.task);
-      // Check the remaining tasks again. If they free too little, that notes the hindrance.
-      if (this.#moversOn(agent, group, stuckTasks).length === 0) break;
+      const remaining = this.#moversOrNoteWhyNot(agent, group, stuckTasks);
+      if (remaining.length === 0) break;
     }
     return undefined;
   }
@@ -262,26 +263,25 @@ class MoveSearch {
   }
 
   /**
-   * Returns the tasks that could leave the agent. It rules tasks out for one kind of hindrance
-   * after another. As soon as the rest would free too little, it notes that hindrance and returns
-   * none. No task has the kind `noRoom`, so the first round asks whether moving all tasks would
-   * suffice.
+   * Returns the tasks that could leave the agent. If they would free too little, it returns none and
+   * notes why: even all tasks are too few (`noRoom`), or the agent lacks room once those that are
+   * `fixed` stay, then also those with `noPlace`, and then also those that a `budget` keeps.
    */
-  #moversOn(
+  #moversOrNoteWhyNot(
     agent: AllocatorAgent,
     group: TaskGroup,
     stuckTasks?: ReadonlySet<TaskView>,
   ): readonly Mover[] {
     const { forecast } = this.#state;
     const { resources: free } = forecast.hostFor(agent, group);
-    let tasks = forecast
+    let remaining = forecast
       .tasksOn(agent.id)
       .map((task) => ({ task, hindrance: this.#hindranceOf(task, group, stuckTasks?.has(task)) }));
-    forecast.visits += tasks.length;
+    forecast.visits += remaining.length;
     for (const kind of ['noRoom', 'fixed', 'noPlace', 'budget'] as const) {
-      const hindered = tasks.filter(({ hindrance }) => hindrance?.kind === kind);
-      tasks = tasks.filter(({ hindrance }) => hindrance?.kind !== kind);
-      const room = sumOf([free, ...tasks.map(({ task }) => task.resources)]);
+      const hindered = remaining.filter(({ hindrance }) => hindrance?.kind === kind);
+      remaining = remaining.filter(({ hindrance }) => hindrance?.kind !== kind);
+      const room = sumOf([free, ...remaining.map(({ task }) => task.resources)]);
       const shortage = Object.entries(group.resources).find(
         ([name, needed]) => amountOf(room, name) < needed,
       );
@@ -291,7 +291,7 @@ class MoveSearch {
       this.hindrances.push(inTheWay?.hindrance ?? { kind });
       return [];
     }
-    return tasks.flatMap(({ task }) => this.#question.moverOf(task) ?? []);
+    return remaining.flatMap(({ task }) => this.#question.moverOf(task) ?? []);
   }
 
   #hindranceOf(task: TaskView, group: TaskGroup, isStuck = false): MoveHindrance | undefined {
@@ -313,14 +313,14 @@ class MoveSearch {
    * such as a zone, or by the quota that it uses there. A move can free quota, for example if the task
    * leaves a Reservation for a tainted agent, on which no guarantee counts.
    */
-  #blocks(move: PlannedMove, agent: AllocatorAgent, group: TaskGroup): boolean {
+  #wouldStillBlock(move: PlannedMove, agent: AllocatorAgent, group: TaskGroup): boolean {
     const { forecast } = this.#state;
     const placed = forecast.place(move.group, move.to);
-    // `reach` says where the tasks that cause the obstacle can be: in a domain, or anywhere.
     const reach = obstacleOn(forecast, group, agent)?.reach;
     forecast.unplace(placed);
     forecast.visits += 1;
-    if (typeof reach !== 'object') return reach === 'cluster';
+    if (reach === undefined || reach === 'agent') return false;
+    if (reach === 'cluster') return true;
     return move.to.attributes[reach.label] === agent.attributes[reach.label];
   }
 
@@ -330,17 +330,19 @@ class MoveSearch {
    */
   #relocate(movers: readonly Mover[], agent: AllocatorAgent, group: TaskGroup) {
     const { forecast } = this.#state;
-    const taken = this.#plans.flatMap((plan) => (plan.moves.length > 0 ? plan.agent.id : []));
-    const closed = new Set([...this.#question.closed, ...taken, agent.id]);
+    const freed = this.#plans.flatMap((plan) => (plan.moves.length > 0 ? plan.agent.id : []));
+    const closed = new Set([...this.#question.closed, ...freed, agent.id]);
     const moves: PlannedMove[] = [];
     const placed: Placed[] = [];
     let stuck: Mover | undefined;
     for (const { task } of movers) forecast.toggle(task);
     for (const [at, mover] of movers.entries()) {
       const others = { earlier: [...this.#moves, ...moves], later: movers.slice(at + 1) };
-      const isInTheWayOn = (to: AllocatorAgent) => this.#blocks({ ...mover, to }, agent, group);
+      const isInTheWayOn = (to: AllocatorAgent) =>
+        this.#wouldStillBlock({ ...mover, to }, agent, group);
       const to = decideDestination(forecast, mover, closed, { ...others, isInTheWayOn });
-      if ('kind' in to) {
+      const isHindrance = 'kind' in to;
+      if (isHindrance) {
         this.hindrances.push(to);
         stuck = mover;
         break;

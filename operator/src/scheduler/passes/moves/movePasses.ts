@@ -42,10 +42,7 @@ export interface MoveOptions {
 
 /** The time in which a move must be ready to stop its tasks. Short if a preemption may follow. */
 export const PATIENCE_MS = { usual: 600_000, beforePreemption: 120_000 };
-/**
- * The time between two searches of a workload, by whether the cluster has changed. Without a
- * change, a search can succeed only because a recently moved task may move again.
- */
+/** The time between two searches. In an unchanged cluster, only a task that may move again can help. */
 const RETRY_MS = { changed: 5_000, unchanged: 60_000 };
 
 /** One search for moves for a waiting workload. */
@@ -59,7 +56,7 @@ interface Search {
 }
 
 /**
- * Makes room for a waiting workload, the *waiter*, by replacing running tasks on other agents.
+ * Moves running tasks to make room for a waiting workload, the *waiter*.
  *
  * 1. `begin` chooses the tasks and their new agents (`decideMoves`), and stores a record in the phase
  *    Intended. The record holds the room of the waiting instance, and each new place.
@@ -121,30 +118,32 @@ export class MovePasses {
   async begin(pass: Pass, tier: Tier, version: number, follow: (write: Promise<void>) => void) {
     const { backlogs } = this.#tools.scheduler;
     const due = headsFirst(this.#due(pass, tier, version), (key) => backlogs.of(key));
-    // A backlog is a set of equal workloads. One that finds moves leaves its backlog. If one finds
-    // none, the others would find none either, and only copy its reason.
+    // A workload that finds moves leaves its backlog. If it finds none, the others only copy its reason.
     const lastOfBacklog = new Map<Backlog | undefined, Search>();
     const claims = lazy(() => pass.call(gatherMovedClaims(this.#tools, this.#options.readClaims)));
     const maxVisits = pass.visits + MAX_MOVE_VISITS;
-    await tryEach(due, async (next) => {
-      if (pass.visits >= maxVisits || !this.#tools.openPlans.requestSearch(next.tasks)) return;
+    await tryEach(due, async (contender) => {
+      if (pass.visits >= maxVisits) return;
+      const maySearch = this.#tools.openPlans.requestSearch(contender.tasks);
+      if (!maySearch) return;
       if (pass.isSliceOver) await pass.yield();
-      const { group, sinceMs } = next.tasks[0];
+      const { group, sinceMs } = contender.tasks[0];
       const nowMs = this.#tools.clock.nowMs();
       const mayPreempt = hasVictims(pass.state(), group, { times: { sinceMs, nowMs } }).now;
       const search: Search = { version, atMs: nowMs, mayPreempt, why: this.whyNot(group.jobKey) };
       this.#searches.set(group.jobKey, search);
-      if (!mayPreempt && nowMs < sinceMs + this.#options.afterMs) return;
-      const failed = lastOfBacklog.get(backlogs.of(group.jobKey));
-      if (failed) this.#noteWhyNot(group, search, failed.why);
-      else follow(this.#tryToMove(pass, next, search, await claims()));
+      const mayMove = mayPreempt || nowMs >= sinceMs + this.#options.afterMs;
+      if (!mayMove) return;
+      const ofEqual = lastOfBacklog.get(backlogs.of(group.jobKey));
+      if (ofEqual) this.#noteWhyNot(group, search, ofEqual.why);
+      else follow(this.#tryToMove(pass, contender, search, await claims()));
       if (backlogs.of(group.jobKey)) lastOfBacklog.set(backlogs.of(group.jobKey), search);
     });
   }
 
-  #noteWhyNot({ jobKey }: TaskGroup, last: Search, why: WaitCause | undefined): void {
-    if (!equalJson(why, last.why)) this.#tools.workloads.get(jobKey)?.requestReport();
-    last.why = why;
+  #noteWhyNot({ jobKey }: TaskGroup, search: Search, why: WaitCause | undefined): void {
+    if (!equalJson(why, search.why)) this.#tools.workloads.get(jobKey)?.requestReport();
+    search.why = why;
   }
 
   /** Ends a pass: wakes the workloads whose tasks have begun or ceased to move. */
@@ -156,7 +155,8 @@ export class MovePasses {
       const workload = workloads.get(move.job);
       const old = oldTaskOf(world, move);
       workload?.requestReport();
-      if (moving.has(uid) || !workload || !old || isLeaving(old)) continue;
+      const isGivenUp = !moving.has(uid) && old !== undefined && !isLeaving(old);
+      if (!isGivenUp || !workload) continue;
       const note = `${move.pod} stays on ${move.from}, because its move was given up`;
       recorder.event(workload.object, 'Normal', 'MoveAbandoned', note);
     }
@@ -202,9 +202,11 @@ export class MovePasses {
       if ((scheduler.rejectionOf(group.jobKey)?.retryAtMs ?? 0) > nowMs) return false;
       const last = lastOf(contender);
       const mayMoveFromMs = sinceMs + this.#options.afterMs;
-      if (last === undefined || (last.atMs < mayMoveFromMs && mayMoveFromMs <= nowMs)) return true;
-      // Until then, check in each pass whether the workload may preempt, which allows moves too.
-      if (nowMs < mayMoveFromMs && !last.mayPreempt) return true;
+      if (last === undefined) return true;
+      const hasJustWaitedEnough = last.atMs < mayMoveFromMs && mayMoveFromMs <= nowMs;
+      // Before `mayMoveFromMs`, only the right to preempt allows moves. Each pass checks for it.
+      const awaitsRightToPreempt = nowMs < mayMoveFromMs && !last.mayPreempt;
+      if (hasJustWaitedEnough || awaitsRightToPreempt) return true;
       const retryMs = last.version === version ? RETRY_MS.unchanged : RETRY_MS.changed;
       return Math.abs(nowMs - last.atMs) >= retryMs;
     };
@@ -218,16 +220,21 @@ export class MovePasses {
   }
 
   /** Searches for moves before its first `await`, and stores them or notes why there are none. */
-  async #tryToMove(pass: Pass, next: Contender, last: Search, claims: ClaimsByTask): Promise<void> {
+  async #tryToMove(
+    pass: Pass,
+    contender: Contender,
+    search: Search,
+    claims: ClaimsByTask,
+  ): Promise<void> {
     const tools = this.#tools;
-    const { group } = next.tasks[0];
+    const { group } = contender.tasks[0];
     const records = tools.workloads.get(group.jobKey)?.records.preemptions ?? [];
-    const { why, ...earlier } = decideMovePause(records, last.atMs);
-    if (why !== undefined) return this.#noteWhyNot(group, last, why);
-    const search = () => {
+    const { why, ...earlier } = decideMovePause(records, search.atMs);
+    if (why !== undefined) return this.#noteWhyNot(group, search, why);
+    const findMoves = () => {
       const state = pass.state();
       const waiting = withoutPlace(
-        pass.latest(next)?.tasks ?? [],
+        pass.latest(contender)?.tasks ?? [],
         state.accumulated.of(group.jobKey),
       );
       const { tasks: count, whole } = wantedOf(tools, state, group, waiting);
@@ -237,18 +244,18 @@ export class MovePasses {
       const decision = this.#decide(state, group, { groups, whole, ...movers });
       return { ...decision, state, tasks, isWhole: whole !== undefined };
     };
-    const first = search();
-    if (first.plans.length === 0) return this.#noteWhyNot(group, last, first.why);
-    // Other work may have run since the pass read the cluster.
+    const first = findMoves();
+    if (first.plans.length === 0) return this.#noteWhyNot(group, search, first.why);
+    // The cluster may have changed since the pass read it, so confirm the result in a fresh state.
     pass.refresh();
-    const found = search();
-    if (found.plans.length === 0) return this.#noteWhyNot(group, last, undefined);
-    const readyByMs = last.atMs + PATIENCE_MS[last.mayPreempt ? 'beforePreemption' : 'usual'];
+    const found = findMoves();
+    if (found.plans.length === 0) return this.#noteWhyNot(group, search, undefined);
+    const readyByMs = search.atMs + PATIENCE_MS[search.mayPreempt ? 'beforePreemption' : 'usual'];
     const { refusal, isOutdated } = await applyMoves(tools, pass, { ...found, readyByMs });
     // Without a new search, the workload would preempt where a move suffices.
     if (isOutdated) this.#searches.delete(group.jobKey);
     const hindrance = { kind: 'budget', detail: refusal } as const;
-    this.#noteWhyNot(group, last, refusal ? { code: 'NoMoveHelps', hindrance } : undefined);
+    this.#noteWhyNot(group, search, refusal ? { code: 'NoMoveHelps', hindrance } : undefined);
   }
 
   /** Calls `decideMoves`, but keeps it out of the room that other workloads are accumulating. */
