@@ -42,7 +42,7 @@ interface Sources {
 /** A Pod that has just ended, and whose room is kept for its replacement. */
 interface Vacancy {
   readonly pod: Pod;
-  /** The uids of the Pods with the same `#kindOf` that were already on the node, and so do not replace it. */
+  /** The uids of the Pods with the same `#familyOf` that were already on the node, and so do not replace it. */
   readonly peers: ReadonlySet<string | undefined>;
 }
 
@@ -54,8 +54,7 @@ export class DaemonBook {
   readonly #sources: Sources;
   /** The names of the nodes that have just become usable. */
   readonly #opening = new Set<string>();
-  /** By node. */
-  readonly #vacancies = new Map<string, readonly Vacancy[]>();
+  readonly #vacanciesByNode = new Map<string, readonly Vacancy[]>();
 
   constructor(sources: Sources) {
     this.#sources = sources;
@@ -63,16 +62,20 @@ export class DaemonBook {
       this.#maybeDelayOpening(event);
       this.#reviseAwaitedNodes(event.object.metadata.name);
     });
-    sources.pods.subscribe((event) => {
-      const { object: pod } = event;
-      const name = agentOfPod(pod);
-      if (pod.hasQuota !== undefined) sources.pods.revise(keyOf(pod), this.withAwaitedNode);
-      if (name === undefined) return;
-      if (hasNode(pod)) this.#reviseAwaitedNodes(name);
-      if (this.#kindOf(pod) === undefined) return;
-      if (hasNode(pod) && isEnd(event)) this.#awaitReplacement(pod, name);
-      sources.nodes.revise({ name }, this.withDaemons);
-    });
+    sources.pods.subscribe((event) => this.#notePod(event));
+  }
+
+  #notePod(event: CacheEvent<Pod>): void {
+    const { pods, nodes } = this.#sources;
+    const { object: pod } = event;
+    const name = agentOfPod(pod);
+    // `hasQuota` is set while quota is promised to a gated Pod of a DaemonSet.
+    if (pod.hasQuota !== undefined) pods.revise(keyOf(pod), this.withAwaitedNode);
+    if (name === undefined) return;
+    if (hasNode(pod)) this.#reviseAwaitedNodes(name);
+    if (this.#familyOf(pod) === undefined) return;
+    if (hasNode(pod) && isEnd(event)) this.#awaitReplacement(pod, name);
+    nodes.revise({ name }, this.withDaemons);
   }
 
   /**
@@ -94,12 +97,13 @@ export class DaemonBook {
   /** Returns the node with a current `status.daemons`; the same object if nothing changed. */
   readonly withDaemons = (node: Node): Node => {
     const { name } = node.metadata;
-    const vacancies = this.#vacancies.get(name) ?? [];
+    const vacancies = this.#vacanciesByNode.get(name) ?? [];
     const isReplaced = ({ pod, peers }: Vacancy): boolean =>
       this.#peersOf(pod, name).some(({ metadata }) => !peers.has(metadata.uid));
     const held = sumOf(
       vacancies.filter((old) => !isReplaced(old)).map(({ pod }) => podRequests(pod)),
     );
+    // `OwnPods` sends a waiting Pod of the chart to the node that its component has left.
     const vacatedBy = vacancies.flatMap(({ pod }) => (daemonSetOf(pod) ? [] : componentOf(pod)));
     const isOpening = this.#opening.has(name);
     const isSet = isOpening || !isEmpty(held) || vacatedBy.length > 0;
@@ -128,21 +132,18 @@ export class DaemonBook {
       pods.revise(keyOf(pod), this.withAwaitedNode);
   }
 
-  /**
-   * Returns what a Pod has in common with its replacement: its DaemonSet, or its component of the
-   * chart. Returns undefined for other Pods, for which no room is kept.
-   */
-  #kindOf(pod: Pod): string | undefined {
+  /** Returns the Pod's DaemonSet or component of the chart. Without either, no room is kept for it. */
+  #familyOf(pod: Pod): string | undefined {
     const { namespace } = this.#sources;
     const isOwn = namespace !== undefined && isChartPod(pod, namespace) && controllerOf(pod);
     return daemonSetOf(pod) ?? (isOwn ? componentOf(pod) : undefined);
   }
 
-  /** Returns the Pods of the same kind that are charged to the node. */
+  /** Returns the Pods of the same family that are charged to the node. */
   #peersOf(pod: Pod, node: string): readonly Pod[] {
     return this.#sources.pods
       .byIndex('node', node)
-      .filter((other) => this.#kindOf(other) === this.#kindOf(pod) && !hasEnded(other));
+      .filter((other) => this.#familyOf(other) === this.#familyOf(pod) && !hasEnded(other));
   }
 
   /** Keeps the room of an ended Pod for `REPLACEMENT_MS`. */
@@ -151,14 +152,14 @@ export class DaemonBook {
     // A DaemonSet has one Pod on a node, so any other is the replacement.
     const peers = daemonSetOf(pod) ? [] : this.#peersOf(pod, name).filter(hasNode);
     const vacancy = { pod, peers: new Set(peers.map(({ metadata }) => metadata.uid)) };
-    const others = this.#vacancies
+    const others = this.#vacanciesByNode
       .get(name)
-      ?.filter((other) => this.#kindOf(other.pod) !== this.#kindOf(pod));
-    this.#vacancies.set(name, [...(others ?? []), vacancy]);
+      ?.filter((other) => this.#familyOf(other.pod) !== this.#familyOf(pod));
+    this.#vacanciesByNode.set(name, [...(others ?? []), vacancy]);
     clock.setTimer(REPLACEMENT_MS, () => {
-      const rest = this.#vacancies.get(name)?.filter((other) => other !== vacancy) ?? [];
-      if (rest.length === 0) this.#vacancies.delete(name);
-      else this.#vacancies.set(name, rest);
+      const rest = this.#vacanciesByNode.get(name)?.filter((other) => other !== vacancy) ?? [];
+      if (rest.length === 0) this.#vacanciesByNode.delete(name);
+      else this.#vacanciesByNode.set(name, rest);
       nodes.revise({ name }, this.withDaemons);
     });
   }

@@ -4,19 +4,13 @@ import type { MaintenanceWindowObject } from '../../../common/schema/mezzoKinds.
 import type { World } from '../runtime/world.ts';
 import { CORDONED, taintsOf } from './taintsOf.ts';
 
-/**
- * Returns the agents that a maintenance window is draining. Only drains that respect the jobs' SLAs
- * count.
- */
+/** Returns the agents that a maintenance window is draining, unless it ignores the jobs' SLAs. */
 export function emptiedBy({ spec, status }: MaintenanceWindowObject): readonly string[] {
   if (status?.phase !== 'Active' || spec.slaPolicy === 'Ignore') return [];
   return (status.agents ?? []).filter(({ state }) => state === 'Draining').map(({ name }) => name);
 }
 
-/**
- * Returns the agents that any maintenance window is draining. Every job reconcile calls this, so
- * the result is cached until a window changes.
- */
+/** The same for all windows. Every job reconcile calls this, so it is cached until a window changes. */
 export const emptiedAgents = (world: Pick<World, 'maintenanceWindows'>): ReadonlySet<string> =>
   emptiedByAny(world.maintenanceWindows.list());
 

@@ -9,10 +9,7 @@ const selectPerAgent = filterOnce<ServiceJobObject>(isPerAgent);
 export const perAgentJobs = ({ serviceJobs }: World): readonly ServiceJobObject[] =>
   selectPerAgent(serviceJobs.list());
 
-/**
- * Returns a cache key that changes whenever these jobs may need other room: when one is edited, or
- * its update advances.
- */
+/** Returns a cache key that changes when one of these jobs is edited, or its update advances. */
 export const perAgentVersion = (world: World): string =>
   perAgentJobs(world)
     .map(

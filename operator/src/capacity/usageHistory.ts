@@ -1,8 +1,8 @@
 // Tracks how much each role and job has requested lately, as an exponential moving average. With a
 // half-life of one hour, a role that held 8 CPUs for long, and none in the last hour, averages 4.
 //
-// A Role can set a half-life for its *level*, which is the competition among its sub-roles and its
-// own tasks. Their averages then adjust their weights, so that heavy recent users get less.
+// A Role can set a half-life for its level, where its sub-roles and its own tasks compete. Their
+// averages then adjust their weights, so that heavy recent users get less.
 
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import { DEFAULT_POOL } from '../../../common/model/pools.ts';
@@ -52,6 +52,8 @@ interface SavedAverage extends Pick<Account, 'average' | 'halfLifeMs'> {
 const keyIn = (pool: string, owner: string): string =>
   pool === DEFAULT_POOL.name ? owner : `${pool} ${owner}`;
 
+const ownerIn = (key: string): string => key.slice(key.indexOf(' ') + 1);
+
 /** The current and the average requests of some owners of tasks, by `keyIn`. */
 export class Accounts {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
@@ -63,7 +65,7 @@ export class Accounts {
     clock: Pick<Clock, 'monotonicMs'>,
     halfLifeOf?: (owner: string) => number | undefined,
   ) {
-    this.#halfLifeOf = (key) => halfLifeOf?.(key.slice(key.indexOf(' ') + 1)) ?? HALF_LIFE_MS;
+    this.#halfLifeOf = (key) => halfLifeOf?.(ownerIn(key)) ?? HALF_LIFE_MS;
     this.#clock = clock;
   }
 
@@ -84,11 +86,9 @@ export class Accounts {
     return average;
   }
 
-  /** Adds or removes the requests of a task. */
   charge(key: string, amounts: Resources, by: 1 | -1): void {
     const held = by === 1 ? add(this.held(key), amounts) : subtract(this.held(key), amounts);
-    // No half-life is longer than `Infinity`, so `#set` keeps the average as it is.
-    this.#set(key, held, { average: this.average(key), halfLifeMs: Infinity, ageMs: 0 });
+    this.#set(key, { held, average: this.average(key), halfLifeMs: this.#halfLifeOf(key) });
   }
 
   /**
@@ -98,28 +98,32 @@ export class Accounts {
   restore(key: string, { average, halfLifeMs, ageMs: sinceSaveMs }: SavedAverage): void {
     const assumedMs = Math.min(sinceSaveMs, MAX_ASSUMED_MS);
     const decayed = times(average, 0.5 ** ((sinceSaveMs - assumedMs) / halfLifeMs));
-    this.#set(key, this.held(key), { average: decayed, halfLifeMs, ageMs: assumedMs });
+    this.#convert(key, this.held(key), { average: decayed, halfLifeMs, ageMs: assumedMs });
   }
 
   applyHalfLives(): void {
     for (const [key, { held, halfLifeMs }] of [...this.#active, ...this.#idle])
       if (halfLifeMs !== this.#halfLifeOf(key))
-        this.#set(key, held, { average: this.average(key), halfLifeMs, ageMs: 0 });
+        this.#convert(key, held, { average: this.average(key), halfLifeMs, ageMs: 0 });
   }
 
-  #set(key: string, held: Resources, known: SavedAverage): void {
+  /** Stores an average that may have been taken with another half-life than the present one. */
+  #convert(key: string, held: Resources, known: SavedAverage): void {
     const halfLifeMs = this.#halfLifeOf(key);
     // A longer half-life spreads the known use, so that a busy hour does not become a busy week.
     const average =
       halfLifeMs > known.halfLifeMs
         ? times(known.average, known.halfLifeMs / halfLifeMs)
         : known.average;
-    const account = { held, average, halfLifeMs, atMs: this.#clock.monotonicMs() - known.ageMs };
+    this.#set(key, { held, average, halfLifeMs }, known.ageMs);
+  }
+
+  #set(key: string, { held, average, halfLifeMs }: Omit<Account, 'atMs'>, ageMs = 0): void {
     const isIdle = isEmpty(held);
     const from = isIdle ? this.#active : this.#idle;
     const to = isIdle ? this.#idle : this.#active;
     from.delete(key);
-    to.set(key, account);
+    to.set(key, { held, average, halfLifeMs, atMs: this.#clock.monotonicMs() - ageMs });
   }
 }
 
@@ -133,7 +137,6 @@ export class UsageHistory {
   /** Accounts by pool and role path. `subtrees` includes the roles below; `roles` does not. */
   readonly subtrees: Accounts;
   readonly roles: Accounts;
-  /** Accounts by job uid. */
   readonly jobs: Accounts;
   readonly #nodes: World['nodes'];
   /** The pool that each live task outside the default pool was charged in, by the uid of its Pod. */
@@ -193,7 +196,6 @@ export class UsageHistory {
     accounts.restore(keyIn(pool, owner), saved);
   }
 
-  /** Puts new factors into effect. */
   setShares(shares: PastShares): void {
     this.#shares = shares;
     this.#lastResult = undefined;
@@ -223,6 +225,7 @@ export class UsageHistory {
     const { role, jobUid, resources, revocable } = task;
     const amounts = add(resources, revocable);
     const { uid } = task.pod.metadata;
+    // A task is removed from the pool in which it was added, even if its node has left that pool.
     const entered = by === 1 ? this.#nodes.get({ name: task.agent })?.status?.pool : undefined;
     if (entered !== undefined) this.#pools.set(uid, entered.name);
     const pool = this.#pools.get(uid) ?? DEFAULT_POOL.name;

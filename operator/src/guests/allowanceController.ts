@@ -24,13 +24,11 @@ export const ALLOWANCES_KEPT_MS = 3_600_000;
 const DONE: WorkResult = { kind: 'awaitChange' };
 
 /**
- * A role *closes* to a namespace when that namespace may no longer use it. The guests that run
- * there already should survive, so each of their owners gets an *allowance* for the Pods that it
- * has.
+ * A role *closes* to a namespace when that namespace may no longer use it. Each owner whose guests
+ * already run there then gets an *allowance* for that many Pods.
  *
- * This controller stores the allowances of one namespace in one role as a PodSet without Pods,
- * whose key it reconciles. It deletes that record when the role opens again, or long after the last
- * Pod.
+ * This controller stores the allowances of one namespace in one role as a PodSet without Pods, the
+ * *record*. It deletes the record when the role opens again, or an hour after the last Pod.
  */
 export function createAllowanceController({ world, kube, clock }: ReadTools): Controller {
   const unusedSinceMs = new Map<string, number>();
@@ -58,16 +56,22 @@ export function createAllowanceController({ world, kube, clock }: ReadTools): Co
 
   async function reconcile(key: string): Promise<WorkResult> {
     const record = world.podSets.get(parseKey(key));
-    const nowMs = clock.nowMs();
-    const sinceMs = unusedSinceMs.get(key) ?? nowMs;
-    unusedSinceMs.delete(key);
-    if (record === undefined) return await grant(key);
+    if (record === undefined) {
+      unusedSinceMs.delete(key);
+      return await grant(key);
+    }
     const { namespace = '' } = record.metadata;
     const isOpen = decideAccess(gatherTenancy(world), namespace, record.spec.role) === 'open';
-    if (!isOpen && world.pods.byIndex(IN_CLOSED_ROLE, key).length > 0) return DONE;
-    const delayMs = isOpen ? 0 : sinceMs + ALLOWANCES_KEPT_MS - nowMs;
+    const isInUse = !isOpen && world.pods.byIndex(IN_CLOSED_ROLE, key).length > 0;
+    if (isInUse) {
+      unusedSinceMs.delete(key);
+      return DONE;
+    }
+    const nowMs = clock.nowMs();
+    const sinceMs = unusedSinceMs.get(key) ?? nowMs;
     unusedSinceMs.set(key, sinceMs);
-    if (delayMs > 0) return { kind: 'requeueAfter', delayMs };
+    const delayMs = sinceMs + ALLOWANCES_KEPT_MS - nowMs;
+    if (!isOpen && delayMs > 0) return { kind: 'requeueAfter', delayMs };
     await deletePodSet(kube, record);
     return DONE;
   }
@@ -76,11 +80,9 @@ export function createAllowanceController({ world, kube, clock }: ReadTools): Co
     name: 'allowance',
     watches: [
       watch(world.pods, (event) => {
-        const [before = [], after = []] = versionsIn(event).map(
-          (pod) => pod && closedRoleKeysOf(pod),
-        );
-        const [recordBefore, ownerBefore] = before;
-        const [recordAfter, ownerAfter] = after;
+        const [before, after] = versionsIn(event);
+        const [recordBefore, ownerBefore] = before ? closedRoleKeysOf(before) : [];
+        const [recordAfter, ownerAfter] = after ? closedRoleKeysOf(after) : [];
         return ownerBefore === ownerAfter ? [] : [recordBefore ?? [], recordAfter ?? []].flat();
       }),
       watch(world.podSets, ({ object }) =>

@@ -82,17 +82,12 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     : decideTerms(pod, settings, { ...facts, reading, isManaged, isGated });
   const { role, tier, priority: namedPriority, fault, closed } = decided;
   const followsSettings = isManaged && !fault;
-  const priority =
-    namedPriority === 0 && followsSettings
-      ? defaultPriority(pod, settings, tier, facts)
-      : namedPriority;
-  // The PriorityClass does not separate the PodSets of a controller. A rollout may change the class,
-  // and the new Pods must still take the place of the old ones.
-  const terms = {
-    role,
-    tier,
-    priority: controllerOf(pod) === undefined ? priority : namedPriority,
-  };
+  const usesDefault = namedPriority === 0 && followsSettings;
+  const priority = usesDefault ? defaultPriority(pod, settings, tier, facts) : namedPriority;
+  // A rollout may change the PriorityClass, and the new Pods must still take the place of the old ones.
+  // So only a priority from Mezzo's own settings separates the PodSets of a controller.
+  const priorityOfSet = controllerOf(pod) === undefined ? priority : namedPriority;
+  const termsOfSet = { role, tier, priority: priorityOfSet };
   const joinsGang = isInGang(pod) && !hasOtherScheduler(pod);
   return {
     role,
@@ -101,7 +96,7 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     ...rankFields(settings, tier, facts),
     owner: ownerOf(pod, reading),
     ...(reading && { reading }),
-    set: admitted?.set ?? setNameOf(pod, terms, gangOf(pod, settings, facts)),
+    set: admitted?.set ?? setNameOf(pod, termsOfSet, gangOf(pod, settings, facts)),
     instance: admitted?.instance ?? ordinalOf(pod, reading) ?? NO_INSTANCE,
     isWaiting: isGated || (followsSettings && lacksRoom(pod, admitted)),
     admittedAtMs: admitted && parseTime(admitted.at),
@@ -144,11 +139,12 @@ const ungatedMark = (pod: Pod, { hadGate }: GuestFacts): Pick<Guest, 'isUngated'
   hadGate && !hasAdmissionGate(pod) && admittedAsOf(pod) === undefined ? { isUngated: true } : {};
 
 /** True for a Pod without a gate for which neither Mezzo nor kube-scheduler has room. */
-const lacksRoom = (pod: Pod, admitted: AdmittedAs | undefined): boolean =>
-  (isUnschedulable(pod) || (admitted?.unplaced === true && !hasNode(pod))) &&
-  !pod.status?.nominatedNodeName &&
-  daemonNodeOf(pod) === undefined &&
-  !(admitted && pod.metadata.annotations?.[ANNOTATION.agent]);
+function lacksRoom(pod: Pod, admitted: AdmittedAs | undefined): boolean {
+  const isAdmittedWithoutNode = admitted?.unplaced === true && !hasNode(pod);
+  if (!isUnschedulable(pod) && !isAdmittedWithoutNode) return false;
+  const isCharged = admitted && pod.metadata.annotations?.[ANNOTATION.agent];
+  return !pod.status?.nominatedNodeName && daemonNodeOf(pod) === undefined && !isCharged;
+}
 
 /**
  * Derives the priority from the PriorityClass, unless Mezzo's own setting says 0. A protected
@@ -211,34 +207,29 @@ function decideTerms(pod: Pod, settings: Settings, facts: TermFacts): Decided {
   const fault = verdicts[0]?.ok === false ? verdicts[0].refusal : undefined;
   const terms = termsIn(pod, settings, facts, { role, fault });
   const wanted = ofPod ?? ofQueue ?? ofParent;
-  const closed = wanted?.ok === false ? wanted.refusal.closed : undefined;
-  if (closed === undefined) return terms;
+  const closedRole = wanted?.ok === false ? wanted.refusal.closed : undefined;
+  if (closedRole === undefined) return terms;
 
   // The Pod wants a closed role. It gets that role only if its owner's allowance covers it.
-  const inClosedRole = termsIn(pod, settings, facts, { role: closed });
-  const charge = { role: closed, tier: inClosedRole.tier, owner: ownerOf(pod, facts.reading) };
-  if (isCovered(pod, charge, facts.allowances))
-    return { ...inClosedRole, closed: { role: closed, isCovered: true } };
-  const allowance = allowanceOf(facts.allowances.recordOf(closed), charge.owner);
-  const uncovered = { closed: { role: closed, isCovered: false } };
-  if (!facts.isGated || fault === undefined || allowance === undefined)
-    return { ...terms, ...uncovered };
+  const inClosedRole = termsIn(pod, settings, facts, { role: closedRole });
+  const charge = { role: closedRole, tier: inClosedRole.tier, owner: ownerOf(pod, facts.reading) };
+  const closed = { role: closedRole, isCovered: isCovered(pod, charge, facts.allowances) };
+  if (closed.isCovered) return { ...inClosedRole, closed };
+  const allowance = allowanceOf(facts.allowances.recordOf(closedRole), charge.owner);
+  const waitsForAllowance = facts.isGated && fault !== undefined && allowance !== undefined;
+  if (!waitsForAllowance) return { ...terms, closed };
   const message = `${fault.message}; the Pod does not fit in the unused part of its owner's allowance of ${describeAllowance(allowance)}`;
   // The Pod stays in its PodSet, which keeps the room of a terminating predecessor for it.
-  return { ...inClosedRole, ...uncovered, fault: { ...fault, message } };
+  return { ...inClosedRole, closed, fault: { ...fault, message } };
 }
 
-/**
- * A Pod keeps the role and tier of its admission for life, so it must not be admitted on a guess.
- */
+/** A Pod keeps the role and tier of its admission for life, so it must not be admitted on a guess. */
 const UNREAD_NAMESPACE = {
   reason: 'Pending',
   message: 'waits until the operator has read its Namespace',
 } as const;
 
-/**
- * Returns the terms in a given role. A Pod with a fault stays gated, or else counts as production.
- */
+/** Returns the terms in a given role. A Pod with a fault stays gated, or else counts as production. */
 function termsIn(
   pod: Pod,
   settings: Settings,
@@ -246,14 +237,14 @@ function termsIn(
   { role, fault: roleFault }: Pick<Guest, 'role' | 'fault'>,
 ): Decided {
   if (!facts.isManaged) return { role, tier: 'production', priority: 0, fault: roleFault };
-  const object = facts.tenancy().roles.get(role);
-  const tier = decideAskedTier(pod, settings, facts.isGated) ?? defaultTier(pod, object, facts);
+  const roleObject = facts.tenancy().roles.get(role);
+  const tier = decideAskedTier(pod, settings, facts.isGated) ?? defaultTier(pod, roleObject, facts);
   const namespaceFault = facts.isGated && facts.awaitsNamespace ? UNREAD_NAMESPACE : undefined;
   const fault =
     namespaceFault ??
     unreadFault(pod, facts.reading) ??
     roleFault ??
-    decideGuestFault({ pod, settings, role: object, tier });
+    decideGuestFault({ pod, settings, role: roleObject, tier });
   if (fault !== undefined && !facts.isGated)
     return { role, tier: 'production', priority: 0, fault };
   return { role, tier, priority: settings.priority ?? 0, fault };

@@ -31,7 +31,7 @@ export interface PinInput {
 /** A Quota may name a value that no label can have, and the API server would refuse it in a pin. */
 const LABEL_VALUE = /^([A-Za-z0-9]([-\w.]{0,61}[A-Za-z0-9])?)?$/;
 
-const canHaveNodes = (selector: Pool['selector'] = {}): boolean =>
+const hasValidValues = (selector: Pool['selector'] = {}): boolean =>
   Object.values(selector).every((value) => LABEL_VALUE.test(value));
 
 /**
@@ -49,14 +49,10 @@ export function decidePin(input: PinInput): Pin {
     ...input.named,
     ...objects.map(({ metadata }) => metadata.name),
   ]);
-  // Leave out the pools that can have no node.
-  const known = [...names]
-    .flatMap((name) => poolNamed(objects, name) ?? [])
-    .filter(
-      (pool) =>
-        canHaveNodes(pool.selector) &&
-        objects.every((object) => !isOf(pool, object) || selects(object, pool.selector)),
-    );
+  const mayHaveNodes = (pool: Pool): boolean =>
+    hasValidValues(pool.selector) &&
+    objects.every((object) => !isOf(pool, object) || selects(object, pool.selector));
+  const known = [...names].flatMap((name) => poolNamed(objects, name) ?? []).filter(mayHaveNodes);
   const facts = { ...input, known };
   const safe = known.filter(({ name }) => isSafe(name));
   const outsideUnsafe = isSafe(DEFAULT_POOL.name) ? pinTo(facts, [DEFAULT_POOL]) : undefined;
@@ -94,7 +90,7 @@ function pinTo(facts: Facts, pools: readonly Pool[]): Pin | undefined {
     operator: 'In',
     values: [...new Set(pools.flatMap(({ selector }) => selector[key] ?? []))].sort(comparePaths),
   }));
-  const objects = inPrecedence(facts.objects).filter(({ spec }) => canHaveNodes(spec.selector));
+  const objects = inPrecedence(facts.objects).filter(({ spec }) => hasValidValues(spec.selector));
   const last = objects.findLastIndex((object) => pools.some((pool) => isOf(pool, object)));
   // The default pool has no object, and comes after all objects.
   const couldTakeNodes = last < 0 ? objects : objects.slice(0, last + 1);
@@ -145,7 +141,8 @@ function exclusionsOf({ isSafe, known }: Facts, object: PoolObject): Pin {
     .filter((pool) => isOf(pool, object) && isSafe(pool.name) !== areUnnamedSafe)
     .flatMap((pool) => pool.selector[key] ?? []);
   if (areUnnamedSafe) return [{ key, operator: 'NotIn', values: exceptions }, ...bySelector];
-  // The node must be in one of the safe exceptions, or else the object must not select it.
+  // Only the exceptions are safe. The node must be in one of them, or else the object must not take
+  // it: by its selector, or because the node lacks the label or has it with an empty value.
   return [
     { key, operator: 'In', values: exceptions },
     ...bySelector,

@@ -12,7 +12,7 @@ import { freeBackingOf } from '../allocator/backing.ts';
 import { blockingGuarantee } from '../allocator/guaranteeCheck.ts';
 import { linkedResources, PoolGuarantees } from '../allocator/poolGuarantees.ts';
 import { poolsWithQuota } from '../allocator/poolRoles.ts';
-import type { Backing, RoleConsumption } from '../allocator/types.ts';
+import type { Backing } from '../allocator/types.ts';
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
 import { withPromised } from '../capacity/quotaLedger.ts';
 import { needsNoMore, type QuotaRequest, type QuotaVeto, requestedPool } from './quotaRequest.ts';
@@ -26,19 +26,21 @@ import {
   usesUnreserved,
 } from './quotaUse.ts';
 
+/** `use` has what the roles consume and what is free, in the cluster or in one pool. */
 export function guaranteeVeto(use: QuotaUse, request: QuotaRequest): QuotaVeto | undefined {
   // Guarantees never block a successor that needs no more resources than the old task.
   if (needsNoMore(request)) return undefined;
-  const { free = NO_RESOURCES, tainted, anywhere } = use;
+  const { free = NO_RESOURCES, tainted, anywhere: backingOfAnyAgent } = use;
   const consumption = withoutOwnHolds(use);
   const pools = possiblePools(use, requestedPool(request));
   const room = { consumption, pools, free, tainted, isPreemptible: mayBorrow(request) };
-  const backing = request.agent === undefined ? anywhere : freeBackingOf(request.agent);
+  const backing = request.agent === undefined ? backingOfAnyAgent : freeBackingOf(request.agent);
   const blocking =
     blockingGuarantee(room, request.role, unreserved(request), backing) ??
     blockingInPools(use, request, backing);
   if (blocking === null) return undefined;
-  // `limitOf` is set if the guarantee needs the quota below that role's limit, and not free room.
+  // `limitOf` is unset if the guarantee needs free room. Otherwise it names the role whose limit must
+  // leave quota for the guarantee.
   const { resource, limitOf } = blocking;
   const isEasedBy = (task: ChargedTask): boolean =>
     usesUnreserved(task, resource) && (limitOf === undefined || isWithin(task.role, limitOf));
@@ -58,13 +60,11 @@ export function guaranteeVeto(use: QuotaUse, request: QuotaRequest): QuotaVeto |
   };
 }
 
-/**
- * Returns the consumption without the held room that the asking workload will use. As in the allocator,
- * the holds of others count towards a guarantee only with the room that they keep so far.
- */
-const withoutOwnHolds = memoize((use: QuotaUse) =>
-  promisesToHolder(use).length === 0 ? use : withPromised(use, [], promisesToHolder(use)),
-);
+/** Returns the consumption minus the room that is held for the asking workload, which its task will use. */
+const withoutOwnHolds = memoize((use: QuotaUse) => {
+  const subtracted = promisesToHolder(use);
+  return subtracted.length === 0 ? use : withPromised(use, [], subtracted);
+});
 
 /** Returns the pools with quotas in which the task may be charged. */
 function possiblePools(use: QuotaUse, pool: string | undefined): readonly QuotaUse[] {
@@ -79,10 +79,8 @@ const poolGuaranteesOf = memoize((use: QuotaUse) => {
     tainted: scope.tainted,
   });
   const pools = possiblePools(use, undefined);
-  return memoize(
-    (consumption: RoleConsumption) =>
-      new PoolGuarantees({ ...roomOf(use), consumption }, pools.map(roomOf)),
-  );
+  const consumption = withoutOwnHolds(use);
+  return new PoolGuarantees({ ...roomOf(use), consumption }, pools.map(roomOf));
 });
 
 /**
@@ -90,18 +88,13 @@ const poolGuaranteesOf = memoize((use: QuotaUse) => {
  * cluster either. Returns the guarantee that blocks the task once this is counted, or null.
  */
 function blockingInPools(use: QuotaUse, request: QuotaRequest, backing: Backing = 'untainted') {
-  if (linkedResources(use.roles).length === 0) return null;
+  const doPoolsAffectCluster = linkedResources(use.roles).length > 0;
+  if (!doPoolsAffectCluster) return null;
   const pool = requestedPool(request);
   const isPreemptible = mayBorrow(request);
-  const guarantees = poolGuaranteesOf(use)(withoutOwnHolds(use));
-  return guarantees.blocking(
-    { role: request.role, pool, backing, isPreemptible },
-    unreserved(request),
-  );
+  const asking = { role: request.role, pool, backing, isPreemptible };
+  return poolGuaranteesOf(use).blocking(asking, unreserved(request));
 }
-
-/** Less than any consumption. */
-const NO_GUARANTEE = -1;
 
 /**
  * Returns true if the task runs within the guarantee of its role or of an ancestor role. If the
@@ -119,16 +112,16 @@ function isGuaranteed(
 ): boolean {
   const { specs, children } = guaranteedRoles(roles);
   const guaranteeOf = (path: string) => specs.get(path)?.guarantees[resource];
-  const coversOthers = (path: string): boolean =>
+  const hasOtherGuaranteeBelow = (path: string): boolean =>
     (children.get(path) ?? []).some(
       (child) =>
-        (guaranteeOf(child) !== undefined && !isWithin(task.role, child)) || coversOthers(child),
+        (guaranteeOf(child) !== undefined && !isWithin(task.role, child)) ||
+        hasOtherGuaranteeBelow(child),
     );
-  return pathAndAncestors(task.role).some(
-    (path) =>
-      !isWithin(outsider, path) &&
-      amountOf(consumed.get(path) ?? NO_RESOURCES, resource) <=
-        (guaranteeOf(path) ?? NO_GUARANTEE) &&
-      !coversOthers(path),
-  );
+  return pathAndAncestors(task.role).some((path) => {
+    if (isWithin(outsider, path)) return false;
+    const used = amountOf(consumed.get(path) ?? NO_RESOURCES, resource);
+    const guarantee = guaranteeOf(path);
+    return guarantee !== undefined && used <= guarantee && !hasOtherGuaranteeBelow(path);
+  });
 }

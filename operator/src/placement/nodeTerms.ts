@@ -1,5 +1,5 @@
-// Describes the node that an autoscaler would have to add for a waiting task. Mezzo asks for such a
-// node with a *placeholder*, a pending Pod whose node affinity has the terms from `newNodeTerms`.
+// Describes the node that an autoscaler would have to add for a waiting task. `newNodeTerms` gives the
+// node affinity of the task's placeholder.
 
 import type { PlacementConstraint, TaskGroup } from '../../../common/model/job.ts';
 import type { NodeRequirement, NodeSelectorTerm } from '../../../common/model/podPlacement.ts';
@@ -13,7 +13,6 @@ export const HOSTNAME_LABEL = 'kubernetes.io/hostname';
  */
 const MAX_TERMS = 16;
 
-/** Returns the node label that stands for an agent attribute. */
 export const labelFor = (attribute: string): string =>
   attribute === 'hostname' ? HOSTNAME_LABEL : attribute;
 

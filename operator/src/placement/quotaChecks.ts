@@ -22,10 +22,6 @@ export const LIMIT_CHECKS: readonly QuotaCheck[] = [
 ];
 export const GUARANTEE_CHECKS: readonly QuotaCheck[] = [guaranteeVeto];
 
-/**
- * The quota checks that a role must pass to start one more task. They run in this order, and the
- * first one that fails is reported.
- */
 const QUOTA_CHECKS: readonly QuotaCheck[] = [...LIMIT_CHECKS, ...GUARANTEE_CHECKS];
 
 /** Runs each of `checks` for the cluster and then for the task's pool. Returns the first veto. */

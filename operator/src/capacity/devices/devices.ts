@@ -12,7 +12,6 @@ import type {
   ResourceSlice,
 } from '../../../../common/schema/kubeObjects.ts';
 
-/** A device of a ResourceSlice. */
 export interface Device {
   readonly id: string;
   readonly driver: string;

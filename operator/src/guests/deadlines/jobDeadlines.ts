@@ -113,14 +113,11 @@ export class JobDeadlines {
       nowMs,
     });
     if (sinceMs === undefined) {
-      // A credit may be given late, as long as the deadline has not passed.
-      const lateMs = Math.min(RUNNING_MS, (endMsOf(job) - nowMs) / 2);
+      // A Pod of the Job runs, so it gets no credit now. Check again before its deadline passes.
+      const halfOfRestMs = (endMsOf(job) - nowMs) / 2;
+      const recheckMs = Math.max(FIRST_PENDING_REPORT_MS, Math.min(RUNNING_MS, halfOfRestMs));
       this.#seenRunningMs.set(uid, nowMs, RECHECK_MS);
-      return this.#lastChecks.set(
-        uid,
-        { isRunning: true },
-        Math.max(FIRST_PENDING_REPORT_MS, lateMs),
-      );
+      return this.#lastChecks.set(uid, { isRunning: true }, recheckMs);
     }
     try {
       const credited = await deadlines.credit(job, sinceMs);

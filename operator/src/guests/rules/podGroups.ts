@@ -12,7 +12,6 @@ export const POD_GROUP = 'podGroup';
 
 export const podGroupOf = ({ spec }: Pod): string | undefined => spec.schedulingGroup?.podGroupName;
 
-/** Returns the key of the PodGroup of a live Pod, or no key. */
 export const podGroupKeysOf = (pod: Pod): readonly string[] =>
   podGroupOf(pod) === undefined || !isLive(pod)
     ? []

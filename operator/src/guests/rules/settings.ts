@@ -27,7 +27,6 @@ import { admittedAsOf } from '../../tasks/admittedAs.ts';
 import { REVOCABLE_CPU } from '../../tasks/taskView.ts';
 import { podGroupOf } from './podGroups.ts';
 
-/** The valid settings of a Pod. */
 export interface Settings {
   readonly role: string | undefined;
   readonly tier?: Tier | undefined;
@@ -40,7 +39,6 @@ export interface Settings {
   readonly gang?: GuestGang | undefined;
   /** The setting or object that gives the gang its size, for messages. Unset if the Pod's owner does. */
   readonly sizedBy?: string | undefined;
-  /** Describes the first setting that is invalid. */
   readonly error?: string | undefined;
 }
 
@@ -107,7 +105,6 @@ function misspeltKeys({ metadata: { labels, annotations } }: Pod): string[] {
   });
 }
 
-/** Reads the settings of one Pod, and collects their errors. */
 interface Reader {
   readonly read: <T>(key: string, format: Format<T>) => T | undefined;
   readonly errors: string[];

@@ -17,9 +17,7 @@ export const PATIENCE_MS = {
   notReady: 10_000,
   noNode: 10_000,
 };
-/**
- * Placeholder Pods ask for nodes in the order of pools and shares, so they get time to go first.
- */
+/** Placeholders ask for nodes in the order of pools and shares, so they get time to go first. */
 export const PATIENCE_WITH_PLACEHOLDERS_MS = { ...PATIENCE_MS, noNode: 300_000 };
 /** Unplaced Pods get a new node before all gated ones, so a role may have only so many. */
 const MAX_UNPLACED = 10;
@@ -33,14 +31,12 @@ function needKeyOf(pod: GuestPod): string {
 }
 
 interface Facts {
-  /** One line for each task group: its gated Pods, in the order of the queue. */
+  /** The gated Pods of each line, in the order of the queue. */
   readonly lines: readonly (readonly Candidate[])[];
   readonly unplaced: readonly GuestPod[];
   readonly grounds: Grounds;
   readonly order: () => RoleOrder;
-  /**
-   * Returns the Pod as it is after its admission, if its limits allow that beside the earlier ones.
-   */
+  /** Returns the Pod as admitted, or undefined if its limits do not allow that beside the earlier ones. */
   readonly withinLimits: (candidate: Candidate) => GuestPod | undefined;
   /** True if placeholder Pods ask an autoscaler for nodes. */
   readonly canGrow: boolean;
@@ -62,32 +58,36 @@ export function* decideGuestsToAdmit(facts: Facts): Generator<GuestToAdmit> {
   const { unplaced, grounds, order, nowMs } = facts;
   const patienceMs = facts.canGrow ? PATIENCE_WITH_PLACEHOLDERS_MS : PATIENCE_MS;
   const setsWithUnplaced = new Set(unplaced.map((pod) => needsOf(pod).group.jobKey));
-  // The room that an earlier admission will take is known once kube-scheduler has tried that Pod.
-  const isRoomKnown = unplaced.every(isUnschedulable);
-  const needsByRole = new Map<string, string[]>();
-  const needsOfRole = ({ guest }: GuestPod) => entryOf(needsByRole, guest.role, () => []);
-  for (const pod of unplaced) needsOfRole(pod).push(needKeyOf(pod));
+  const hasSchedulerTriedAll = unplaced.every(isUnschedulable);
+  const unplacedNeedsByRole = new Map<string, string[]>();
+  const unplacedNeedsOf = ({ guest }: GuestPod) =>
+    entryOf(unplacedNeedsByRole, guest.role, () => []);
+  for (const pod of unplaced) unplacedNeedsOf(pod).push(needKeyOf(pod));
   // One unplaced Pod is enough to show an autoscaler what the role needs.
   const roleMayAdd = (pod: GuestPod): boolean =>
-    needsOfRole(pod).length < MAX_UNPLACED && !needsOfRole(pod).includes(needKeyOf(pod));
+    unplacedNeedsOf(pod).length < MAX_UNPLACED && !unplacedNeedsOf(pod).includes(needKeyOf(pod));
   const dueGround = ({ pod, task }: Candidate): Ground | undefined => {
-    const ground = setsWithUnplaced.has(task.group.jobKey) ? undefined : grounds.of({ pod, task });
+    if (setsWithUnplaced.has(task.group.jobKey)) return undefined;
+    const ground = grounds.of({ pod, task });
     if (!ground || nowMs - task.sinceMs < patienceMs[ground.kind]) return undefined;
-    if (ground.site && !isRoomKnown) return undefined;
-    return ground.kind === 'lowerPods' || roleMayAdd(pod) ? ground : undefined;
+    // `site` is where kube-scheduler may bind the Pod. An untried earlier Pod may take that room.
+    if (ground.site && !hasSchedulerTriedAll) return undefined;
+    const willPreempt = ground.kind === 'lowerPods';
+    return willPreempt || roleMayAdd(pod) ? ground : undefined;
   };
   const headOf = ([head]: readonly Candidate[]) => head as Candidate;
   const byShare = (left: readonly Candidate[], right: readonly Candidate[]): number =>
     order().compare(headOf(left).task.group.role, headOf(right).task.group.role);
   const lines = facts.lines.filter((line) => dueGround(headOf(line))).sort(byShare);
-  for (let count = 0; lines.length > 0 && count < ADMITTED_PER_ROUND; ) {
+  let count = 0;
+  while (lines.length > 0 && count < ADMITTED_PER_ROUND) {
     const [head, ...rest] = lines.shift() as [Candidate, ...Candidate[]];
     const ground = dueGround(head);
     const admitted = ground && facts.withinLimits(head);
     if (!ground || !admitted) continue;
     yield { pod: head.pod, admitted, ground };
     count += 1;
-    needsOfRole(head.pod).push(needKeyOf(head.pod));
+    unplacedNeedsOf(head.pod).push(needKeyOf(head.pod));
     if (ground.site) grounds.assume(head, ground.site);
     order().charge(head.task.group.role, head.task.group.resources);
     if (rest.length > 0) lines.unshift(rest);

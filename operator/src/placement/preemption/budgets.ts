@@ -39,11 +39,7 @@ export class Budgets {
   readonly #limits = new Map<DisruptionBudget, EvictionLimit>();
   readonly #byPod = new Map<Pod, EvictionLimit | undefined>();
 
-  /**
-   * `refused` maps a Pod's uid to the message with which the API server recently refused to evict
-   * the Pod. `gated` returns the Pods that wait behind Mezzo's gate; it is called only to build the
-   * text of `EvictionLimit.cause`.
-   */
+  /** `refused` is `EvictionRefusals.answers`. `gated` lists the Pods behind Mezzo's gate, for messages. */
   constructor(
     budgets: readonly DisruptionBudget[],
     refused: ReadonlyMap<string, string>,
@@ -63,7 +59,8 @@ export class Budgets {
     if (budgets === undefined) return this.refusalOf(pod);
     if (!this.#byPod.has(pod)) {
       const limit = this.#budgetOf(pod, budgets);
-      this.#byPod.set(pod, limit?.left === 0 ? limit : (this.refusalOf(pod) ?? limit));
+      const isUsedUp = limit?.left === 0;
+      this.#byPod.set(pod, isUsedUp ? limit : (this.refusalOf(pod) ?? limit));
     }
     return this.#byPod.get(pod);
   }
@@ -95,10 +92,14 @@ export class Budgets {
 }
 
 function limitOfBudget(budget: DisruptionBudget, gated: () => readonly Pod[]): EvictionLimit {
-  const { observedGeneration = 0, disruptionsAllowed = 0 } = budget.status ?? {};
-  const left = observedGeneration < (budget.metadata.generation ?? 0) ? 0 : disruptionsAllowed;
+  const {
+    observedGeneration = 0,
+    disruptionsAllowed = 0,
+    currentHealthy = 0,
+  } = budget.status ?? {};
+  const isStale = observedGeneration < (budget.metadata.generation ?? 0);
+  const left = isStale ? 0 : disruptionsAllowed;
   const allows = left <= 0 ? 'no eviction' : `only ${left} eviction${left === 1 ? '' : 's'}`;
-  const { currentHealthy = 0 } = budget.status ?? {};
   const { minAvailable } = budget.spec ?? {};
   let because: string | undefined;
   return {

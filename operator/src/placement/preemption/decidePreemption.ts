@@ -48,7 +48,7 @@ export interface Decision extends Pick<Drafted, 'changesAtMs'> {
 
 /**
  * Chooses agents and victims for the waiting tasks of one group, and adds these tasks to the
- * forecast. A *draft* is the provisional plan for one task.
+ * forecast.
  *
  * 1. Keep only the agents that would fit one waiting task if they were empty.
  * 2. Take the tasks one by one (`draftRoom`). Use free room if an agent has some. Otherwise search
@@ -89,7 +89,7 @@ export function decidePreemption(
       : draftGang(state, group, terms, domainsOf(forecast, agents, terms.whole));
   };
   let drafted = draftBesideOffers(state, wanted, search);
-  // A burst lets large work exceed its share for a while. One victim can end it, so try other room first.
+  // A single victim can end a whole burst, so try other room first.
   if (drafted === undefined && forecast.bursts.anyYieldsTo(group))
     drafted = draftOrWait(state, group, { ...wanted, sparesBursts: true }, search);
   if (!drafted?.drafts.length) drafted = draftOrWait(state, group, wanted, search);
@@ -101,9 +101,9 @@ export function decidePreemption(
   // `planOf` needs a forecast that contains neither the victims nor the waiting task. So remove the
   // waiting tasks here; `planOf` places each one again.
   for (const { placed } of drafts) forecast.unplace(placed);
-  const placed = drafts.map((each) => planOf(forecast, each, rulesByVictim));
-  const quotaRole = contestedQuota(forecast, group, placed);
-  const plans = placed.map((plan) => ({ ...plan, quotaRole }));
+  const planned = drafts.map((each) => planOf(forecast, each, rulesByVictim));
+  const quotaRole = contestedQuota(forecast, group, planned);
+  const plans = planned.map((plan) => ({ ...plan, quotaRole }));
   forecast.forget(group);
   for (const batch of wanted.whole?.batches ?? []) forecast.forget(batch.group);
   return { plans, noPlan, changesAtMs };

@@ -24,10 +24,9 @@ const refusalsOf = memoize((agents: readonly AgentObject[]): readonly Refusal[] 
     if (lending) refusing.push({ ...lending, node: metadata.name });
   }
   refusing.sort((left, right) => (left.node < right.node ? -1 : 1));
+  const byReason = [...Map.groupBy(refusing, ({ reason }) => reason).values()];
+  const [alike = []] = byReason.sort((left, right) => right.length - left.length);
   // The result has one entry, for the most common reason, or none.
-  const [alike = []] = [...Map.groupBy(refusing, ({ reason }) => reason).values()].sort(
-    (left, right) => right.length - left.length,
-  );
   return alike.slice(0, 1).map(({ node, reason, message }) => ({
     cause: { code: 'NoNodeLends', nodes: [node], count: alike.length, message },
     isUnreported: UNREPORTED.includes(reason),

@@ -45,15 +45,9 @@ const byFramework = memoize((holds: readonly Hold[]) =>
  * Mezzo cannot make a framework launch, so it preempts for one task first. Launches then build trust:
  * each one in a *series* allows one more preemption at a time (`maxOpen`). Unused room ends the
  * series, and starts a back-off (`AnswerHistory`).
- *
- * A task is *requested* if the framework has named it in the call REQUEST. Otherwise Mezzo has
- * *assumed* it.
  */
 export class HeldOffers {
-  /**
-   * What became of the held room of each instance. The preemption controller ends its record
-   * accordingly.
-   */
+  /** What became of the held room of each instance. The preemption controller ends its record by that. */
   readonly outcomes = new BoundedMap<number, OfferOutcome>(2 * MAX_OPEN);
   /** The resources that admission added to the last Pod, such as those of a sidecar. */
   added = NO_RESOURCES;
@@ -121,10 +115,10 @@ export class HeldOffers {
     for (const launch of launches) {
       const task = this.#owner.tasks.take(offers[0], launch, heldOn, offered);
       history.noteLaunch(pool, launch, task?.need);
-      const hold = task && offered.get(task.instance);
-      if (hold) offered.delete(hold.instance);
-      const isHeld = Boolean(task && heldOn(task.instance));
-      void this.#followLaunch(launch, { task, hold, agent, role, used, isHeld });
+      const usedHold = task && offered.get(task.instance);
+      if (usedHold) offered.delete(usedHold.instance);
+      const hadHold = Boolean(task && heldOn(task.instance));
+      void this.#followLaunch(launch, { task, usedHold, agent, role, used, hadHold });
     }
     // A framework may launch one task per offer. The room that it has left is offered again.
     let rest = launches.length === 0 ? NO_RESOURCES : left;
@@ -155,41 +149,46 @@ export class HeldOffers {
    */
   async #followLaunch(
     launch: AcceptedLaunch,
-    { task, hold, agent, role, used, isHeld }: Launched,
+    { task, usedHold, agent, role, used, hadHold }: Launched,
   ): Promise<void> {
     const { clock } = this.#sources;
-    const { version } = this.#owner.tasks;
-    const hadVictims = hold?.purpose.evictions !== undefined;
-    if (task && isHeld) this.outcomes.set(task.instance, { kind: 'launching' });
+    const requestVersion = this.#owner.tasks.version;
+    const wasRequested = task?.need.source === 'requested';
+    const hadVictims = usedHold?.purpose.evictions !== undefined;
+    if (task && hadHold) this.outcomes.set(task.instance, { kind: 'launching' });
     if (hadVictims) this.assumesFromMs = clock.nowMs() + SUPPRESS_MS;
+
     const { isCreated, added } = await launch.result;
     const hasAdmissionAddedMore = !fits(added, this.added);
     if (!equal(added, this.added)) this.added = added;
-    // A requested task whose Pod is refused outside its held room goes on waiting and keeps its hold,
-    // unless a new REQUEST has come since. Otherwise each offer of a node that its rules exclude
-    // would end both.
-    const wasRequested = task?.need.source === 'requested';
-    const isStillRequested = wasRequested && version === this.#owner.tasks.version;
-    if (isStillRequested && !isCreated && !hold) {
-      this.outcomes.delete(task.instance);
-      this.#owner.tasks.add(task.need, task.instance);
-      this.#owner.publish();
-    } else if (task && isHeld)
+    const isStillRequested = wasRequested && requestVersion === this.#owner.tasks.version;
+    const isRefusedOutsideHold = !isCreated && !usedHold;
+    if (isStillRequested && isRefusedOutsideHold) this.#keepWaiting(task);
+    else if (task && hadHold)
       this.outcomes.set(task.instance, isCreated ? { kind: 'placed', agent } : { kind: 'unused' });
     if (isCreated && isEmpty(launch.revocable))
-      this.#owner.historyOf(role).noteNewPod(launch.resources, hold !== undefined);
-    // No back-off follows if an assumed task was larger than the real one. Nor does one follow if the
-    // Pod was refused because admission added more than before: the next room includes that.
-    if (hold && isCreated && !wasRequested) this.#release(hold, used);
-    else if (hold && (isCreated || !hasAdmissionAddedMore))
-      this.#endRequested(hold, isCreated ? add(used, added) : NO_RESOURCES);
-    const assumedGrowth = hadVictims ? ASSUMED_GROWTH : 0;
-    const growth = wasRequested ? 1 : assumedGrowth;
-    if (isCreated && growth > 0)
-      this.#series = {
-        launches: this.#launchesInSeries() + growth,
-        untilMs: clock.nowMs() + SERIES_MS,
-      };
+      this.#owner.historyOf(role).noteNewPod(launch.resources, usedHold !== undefined);
+    if (!isCreated) {
+      // If admission has added more than before, the next room includes that, so no back-off follows.
+      if (usedHold && !hasAdmissionAddedMore) this.#endRequested(usedHold, NO_RESOURCES);
+      return;
+    }
+    // An assumed task may be larger than the real one, so little use of its room starts no back-off.
+    if (usedHold && wasRequested) this.#endRequested(usedHold, add(used, added));
+    else if (usedHold) this.#release(usedHold, used);
+    if (wasRequested || hadVictims) this.#extendSeries(wasRequested ? 1 : ASSUMED_GROWTH);
+  }
+
+  /** The task keeps its hold. Otherwise each offer of a node that its rules exclude would end both. */
+  #keepWaiting({ need, instance }: WaitingTask): void {
+    this.outcomes.delete(instance);
+    this.#owner.tasks.add(need, instance);
+    this.#owner.publish();
+  }
+
+  #extendSeries(growth: number): void {
+    const launches = this.#launchesInSeries() + growth;
+    this.#series = { launches, untilMs: this.#sources.clock.nowMs() + SERIES_MS };
   }
 
   #endUnused(hold: Hold, offered: Resources): void {
@@ -198,19 +197,13 @@ export class HeldOffers {
     this.#release(hold, NO_RESOURCES);
   }
 
-  /**
-   * Ends a hold that the framework has asked for, by a REQUEST or a refused launch. Little use starts
-   * a back-off.
-   */
+  /** Ends a hold that a REQUEST or a refused launch has asked for. Little use starts a back-off. */
   #endRequested(hold: Hold, used: Resources): void {
     this.#owner.historyOf(hold.role).noteEndOfHold(hold.resources, used);
     this.#release(hold, used);
   }
 
-  /**
-   * Records the outcome of a hold. If its task still waits, a new number separates the task from the
-   * hold.
-   */
+  /** Records the outcome of a hold. A task that still waits gets a new number, so it has no hold. */
   #release({ instance, agent, role }: Hold, used: Resources): void {
     if (isEmpty(used) || this.#owner.historyOf(role).pausedUntilMs !== undefined)
       this.#series = NO_SERIES;
@@ -235,9 +228,9 @@ interface Owner {
 
 interface Launched {
   readonly task: WaitingTask | undefined;
-  /** True if room was held for the task. `hold` is set if the task starts in that room. */
-  readonly isHeld: boolean;
-  readonly hold: Hold | undefined;
+  /** True if room was held for the task on any agent. `usedHold` is set if the task starts in it. */
+  readonly hadHold: boolean;
+  readonly usedHold: Hold | undefined;
   readonly agent: AgentId;
   readonly role: RolePath;
   /** The resources of all launches of the call. */

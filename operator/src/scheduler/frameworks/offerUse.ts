@@ -1,8 +1,6 @@
 /**
  * Predicts what one framework will do with an offer, from what it has asked for and from the offers
- * that it has left unused. A framework may name its waiting tasks in the call REQUEST; equal ones
- * form a *line*. Otherwise Mezzo assumes a size: `spec.taskSize`, or that of its last task. The
- * allocation cycle asks:
+ * that it has left unused. The allocation cycle asks:
  * - `taskSizeFor`: will this outstanding offer become tasks, and of which size?
  * - `oneTaskOf`: to which size can an offer be *cut*, so that other roles get the rest of the agent?
  * - `isScrap`: is this room too small for any of the framework's tasks?
@@ -93,7 +91,8 @@ export class OfferUse implements OfferCuts {
     const { member } = this.#owner.subscriber();
     const { role } = offer;
     const history = this.#owner.historyOf(role);
-    if (member === undefined || this.#overdue.has(offer)) return undefined;
+    const isSubscribed = member !== undefined;
+    if (!isSubscribed || this.#overdue.has(offer)) return undefined;
     const pool = this.poolOf(offer);
     const resources = history.hasLeftUnused(pool, offer.resources)
       ? offer.resources
@@ -106,35 +105,27 @@ export class OfferUse implements OfferCuts {
     if (member.suppressedRoles?.includes(role)) return undefined;
     const unused = history.unusedIn(pool);
     const sizes = history.neededWhole.has(pool) ? [offer.resources] : this.#assumedSizes(offer);
+    const mostLeftUnused = (size: Resources): number =>
+      Math.max(0, ...unused.map((room) => copiesIn(room.resources, size)));
     // The offer must hold more such tasks than any room that the framework has left unused.
-    return sizes.find(
-      (task) =>
-        copiesIn(resources, task) >
-        Math.max(0, ...unused.map((room) => copiesIn(room.resources, task))),
-    );
+    return sizes.find((size) => copiesIn(resources, size) > mostLeftUnused(size));
   }
 
-  /**
-   * Returns the size of one task on the offer. Unlike `taskSizeFor`, it expects a launch: there may
-   * be new work.
-   */
+  /** Returns the size of one task on the offer. There may be new work, so unused offers do not rule it out. */
   oneTaskOf(whole: PlannedOffer): Resources | undefined {
     const history = this.#owner.historyOf(whole.role);
     if (history.neededWhole.has(this.poolOf(whole))) return whole.resources;
     const lines = this.#owner.hasRequested() ? this.#linesFor(whole) : [];
     const notRevocable = lines.filter(({ need }) => isEmpty(need.revocable));
     const line = notRevocable.find(({ need }) => !history.isPassedOver(need)) ?? notRevocable[0];
-    const sizes =
-      lines.length > 0 ? [line?.group.resources ?? []].flat() : this.#assumedSizes(whole);
+    const requestedSizes = line ? [line.group.resources] : [];
+    const sizes = lines.length > 0 ? requestedSizes : this.#assumedSizes(whole);
     return sizes
       .map((size) => max(size, this.#minimumIn(whole.role) ?? {}))
       .find((size) => !isEmpty(size) && fits(size, whole.resources));
   }
 
-  /**
-   * Notes that `whole` was cut. `sent` is unset if the framework's filter or minimum has withheld the
-   * cut offer.
-   */
+  /** Notes that `whole` was cut. `sent` is the cut offer, unless a filter or a minimum has withheld it. */
   noteCut(whole: PlannedOffer, sent: Offer | undefined): void {
     if (sent !== undefined) this.#cutFrom.set(sent, whole.resources);
     // A filter may last for a year, and would withhold each cut offer. So offer the whole room from
@@ -142,15 +133,18 @@ export class OfferUse implements OfferCuts {
     else this.#owner.historyOf(whole.role).neededWhole.set(this.poolOf(whole), whole.resources);
   }
 
+  /**
+   * A framework that declines a cut offer may need the whole room. `neededWhole` then has that room,
+   * and offers in the pool are not cut, until the framework launches or declines that much too.
+   */
   noteAnswer(answer: OfferAnswer): void {
     const [offer] = answer.offers;
     const pool = this.poolOf(offer);
     const { neededWhole } = this.#owner.historyOf(offer.role);
     const isSizeKnown = this.#owner.hasRequested() || statedSizeOf(this.#owner.subscriber().object);
-    const whole = isSizeKnown ? undefined : this.#cutFrom.get(offer);
-    // A framework that declines a cut offer may need the whole room, until it declines that much too.
+    const beforeCut = isSizeKnown ? undefined : this.#cutFrom.get(offer);
     if (answer.launches.length > 0) neededWhole.delete(pool);
-    else if (whole !== undefined) neededWhole.set(pool, whole);
+    else if (beforeCut !== undefined) neededWhole.set(pool, beforeCut);
     else if (fits(neededWhole.get(pool) ?? {}, answer.left)) neededWhole.delete(pool);
     this.#noteUnused(offer, answer);
   }
@@ -177,16 +171,17 @@ export class OfferUse implements OfferCuts {
   #noteUnused(offer: Offer, { launches, left, refuseMs }: Omit<OfferAnswer, 'offers'>): void {
     const history = this.#owner.historyOf(offer.role);
     const { clock } = this.#sources;
-    if (isEmpty(offer.fromHold) || launches.length > 0)
-      history.noteUnused(this.poolOf(offer), left, refuseMs);
-    const issuedAtMs = clock.nowMs() - (clock.monotonicMs() - offer.issuedAtMs);
-    if (launches.length > 0) return;
+    const isFreeRoom = isEmpty(offer.fromHold);
+    const hasLaunched = launches.length > 0;
+    if (isFreeRoom || hasLaunched) history.noteUnused(this.poolOf(offer), left, refuseMs);
+    if (hasLaunched) return;
+    const issuedAtWallMs = clock.nowMs() - (clock.monotonicMs() - offer.issuedAtMs);
+    // The framework has *passed over* each task that waited at the time of the offer and fitted in it.
     for (const { need, sinceMs } of this.#linesFor(offer)) {
-      if (sinceMs > issuedAtMs) continue;
+      if (sinceMs > issuedAtWallMs) continue;
       if (need.source === 'requested') history.notePassedOver(need);
-      // An autoscaler may have added this free room for the assumed task, and must not do so for
-      // ever.
-      else if (isEmpty(offer.fromHold)) this.noteUnrequested(offer, offer.resources);
+      // An autoscaler may have added this room for the assumed task, and must not do so for ever.
+      else if (isFreeRoom) this.noteUnrequested(offer, offer.resources);
     }
   }
 
@@ -231,10 +226,7 @@ export class OfferUse implements OfferCuts {
     return this.#owner.subscriber().member?.minAllocatableByRole?.[role]?.[0];
   }
 
-  /**
-   * Returns the lines of which a task could start on the offer, except those only guessed from the
-   * last task.
-   */
+  /** Returns the lines of which a task could start on the offer, except the guessed ones. */
   #linesFor({ role, agent, resources, revocable }: Offer | PlannedOffer): readonly WaitingLine[] {
     const labels = () => this.#sources.world.nodes.get({ name: agent })?.metadata.labels ?? {};
     return this.#owner

@@ -30,23 +30,21 @@ export const storedPreemptions = memoize((object: FrameworkObject) => {
 
 /** Returns the tasks for which the status of a Framework holds room, by instance. */
 export const storedTasksOf = memoize((object: FrameworkObject) => {
-  const { gathering, role: latest = '*' } = object.status?.reclaim ?? {};
+  const { gathering, role: defaultRole = '*' } = object.status?.reclaim ?? {};
   const accumulated = gathering
     ? placesOf(gathering).map(({ instance, agent }) => ({ ...gathering, instance, agent }))
     : [];
-  return new Map(
-    [...accumulated, ...storedPreemptions(object).filter(isOpen)].map(
-      ({ instance, agent, role = latest, resources }) => {
-        const need: Need = {
-          role: rolePath(role),
-          resources: parseResources(resources),
-          revocable: NO_RESOURCES,
-          source: object.spec.taskSize ? 'stated' : 'lastTask',
-        };
-        return [instance, { instance, need, agent: agentId(agent) }];
-      },
-    ),
-  );
+  const records = [...accumulated, ...storedPreemptions(object).filter(isOpen)];
+  const tasks = records.map(({ instance, agent, role = defaultRole, resources }) => {
+    const need: Need = {
+      role: rolePath(role),
+      resources: parseResources(resources),
+      revocable: NO_RESOURCES,
+      source: object.spec.taskSize ? 'stated' : 'lastTask',
+    };
+    return { instance, need, agent: agentId(agent) };
+  });
+  return new Map(tasks.map((task) => [task.instance, task]));
 });
 
 /** Returns the highest task number in the status, or -1. New tasks get the numbers after it. */
@@ -57,26 +55,29 @@ export const lastStoredInstance = (object: FrameworkObject): number =>
     ...storedTasksOf(object).keys(),
   );
 
-/** Returns `status.reclaim` with these records. Each record gets the role of its task. */
+/** Returns `status.reclaim` with `records` in place of the stored ones. Each gets its task's role. */
 export function reclaimStatus(
   object: FrameworkObject,
   records: Partial<PreemptionRecords>,
-  {
-    roleOf,
-    backOffs,
-  }: { readonly roleOf: (instance: number) => RolePath; readonly backOffs: readonly RoomBackOff[] },
+  facts: {
+    readonly roleOf: (instance: number) => RolePath;
+    readonly backOffs: readonly RoomBackOff[];
+  },
 ): Reclaim {
-  const given = records.preemptions ?? storedPreemptions(object);
-  const { gathering, lastTasks, finishesTasks, ...others } = {
-    ...object.status?.reclaim,
-    ...records,
-  };
+  const { roleOf, backOffs } = facts;
+  const { gathering, burst, lastTasks, finishesTasks } = { ...object.status?.reclaim, ...records };
   const preemptor = frameworkTitleOf(object);
-  const preemptions = given.map((each) => ({ role: roleOf(each.instance), ...each, preemptor }));
+  const preemptions = (records.preemptions ?? storedPreemptions(object)).map((each) => ({
+    role: roleOf(each.instance),
+    ...each,
+    preemptor,
+  }));
   const accumulated = gathering && {
     ...gathering,
     role: roleOf(placesOf(gathering)[0]?.instance ?? 0),
   };
+  const isInOwnRole = ({ role }: RoomBackOff): boolean =>
+    role === object.status?.role || (object.spec.roles?.includes(role) ?? true);
   return {
     // The default for stored records that name no role.
     role: (preemptions.find(isOpen) ?? preemptions.at(-1) ?? accumulated)?.role ?? roleOf(0),
@@ -86,15 +87,11 @@ export function reclaimStatus(
     ...(preemptions.length > MAX_FIRST_RECORDS && {
       morePreemptions: preemptions.slice(MAX_FIRST_RECORDS),
     }),
-    ...roomRecordsOf(others),
+    ...roomRecordsOf({ burst }),
     ...(accumulated && { gathering: accumulated }),
     ...(lastTasks && { lastTasks }),
     ...(finishesTasks && { finishesTasks }),
-    backOffs: backOffs
-      .filter(
-        ({ role }) => role === object.status?.role || (object.spec.roles?.includes(role) ?? true),
-      )
-      .slice(0, MAX_BACK_OFFS),
+    backOffs: backOffs.filter(isInOwnRole).slice(0, MAX_BACK_OFFS),
   };
 }
 
@@ -104,6 +101,7 @@ export function withHistories(
   backOffs: readonly RoomBackOff[],
   sizes: ReadonlyMap<RolePath, Resources>,
 ): Reclaim {
+  // Stored records stay as they are. If there is no status yet, any of these roles is its default.
   const role = rolePath(backOffs[0]?.role ?? [...sizes.keys()][0] ?? '*');
   const rebuilt = reclaimStatus(object, {}, { roleOf: () => role, backOffs });
   const reclaim = { ...(object.status?.reclaim ?? rebuilt), backOffs: rebuilt.backOffs };

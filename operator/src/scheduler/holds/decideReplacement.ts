@@ -1,6 +1,6 @@
 /**
- * When a task of a service stops, Mezzo keeps its room and quota for its successor. A `Replacement`
- * records that. `decideReplacement` is its state machine, and ends it if no successor comes in time.
+ * The state machine of a `Replacement`, the record by which a stopped task's room and quota are kept
+ * for its successor. The record ends if no successor comes in time.
  *
  *   ┌──────────┐ 1 ┌────────┐ 2 ┌─────────┐ 4 ┌──────────┐
  *   │ stopping │──►│ vacant │──►│ pending │──►│ unusable │◄── 5, from every state
@@ -8,8 +8,7 @@
  *                  └────────┘ 3 └─────────┘
  *   1. The old task has ended.
  *   2. The successor is pending.
- *   3. A later part of a gang stops waiting. It is pending when the gang starts, and again
- *      when its Pod exists.
+ *   3. A member of a gang with several parts is no longer pending. It will be again once its Pod exists.
  *   4. The successor has not started within its time limit.
  *   5. It has failed to start in a rollout. The room stays held, because a rollback may need it.
  *
@@ -65,7 +64,7 @@ export const TIME_LIMITS = {
   stepMs: 10_000,
   /** For a successor that must preempt. It needs a preemption pass, and that pass may run late. */
   preemptionMs: 40_000,
-  /** For the old task to stop. Then other tasks may use a larger successor's extra room until it has ended. */
+  /** For the old task to stop. After that, only its own room is held until it has ended. */
   stoppingMs: 60_000,
   /** For a rollout to use a vacancy, and for a drained task to find a node: the default `progressDeadlineSeconds`. */
   rolloutMs: 600_000,
@@ -85,7 +84,7 @@ const DEADLINES = {
     at: ({ old, stoppedMs }, live) =>
       old.pod.guest && live?.deleting === false ? stoppedMs + TIME_LIMITS.stepMs : Infinity,
   },
-  /** While the old task is still stopping after this time, no more than its own room is held. */
+  /** A larger successor gives up its extra room, because the old task is still stopping. */
   extraRoom: {
     clock: 'monotonicMs',
     at: ({ stoppedMs }, live) => (live ? stoppedMs + TIME_LIMITS.stoppingMs : Infinity),
@@ -138,8 +137,9 @@ function maxVacantMs(replacement: Replacement): number {
     return successor.needsVictims && cause !== 'failure' ? preemptionMs : stepMs;
   }
   const { ref, holdMs } = ownerKindOf(old.pod.guest.owner).succession;
-  // Without `ref` Mezzo cannot read the owner, and only a pending Pod shows that a successor comes.
-  const isWanted = ref !== undefined || state.kind !== 'vacant';
+  const canReadOwner = ref !== undefined;
+  // If Mezzo cannot read the owner, only a pending Pod shows that a successor comes.
+  const isWanted = canReadOwner || state.kind !== 'vacant';
   if (isWanted && awaitsNode(replacement)) return Math.max(holdMs, rolloutMs);
   return isForRollout ? rolloutMs : holdMs;
 }
@@ -170,15 +170,18 @@ export function decideReplacement(
       if (replacement.lastCheck?.isCrowded) return replacement;
       if (isForRollout)
         return { ...replacement, state: { kind: 'unusable', endedMs: state.endedMs } };
-      if (old.pod.guest && !isOfService(replacement) && !CAUSES[replacement.cause].isDrained)
-        return undefined;
-      return { ...replacement, hasLeftRoom: true };
+      return keepsQuotaAfterFailure(replacement)
+        ? { ...replacement, hasLeftRoom: true }
+        : undefined;
     case 'rolloutSeen':
       return isForRollout ? replacement : { ...replacement, isForRollout: true };
     case 'gangIdle':
       return hasLeftRoom ? replacement : { ...replacement, hasLeftRoom: true };
   }
 }
+
+const keepsQuotaAfterFailure = (of: Replacement): boolean =>
+  !of.old.pod.guest || isOfService(of) || Boolean(CAUSES[of.cause].isDrained);
 
 function afterObservation(replacement: Replacement, seen: Observation): Replacement {
   const { cause, hasLeftRoom, hasLapsed, dueMs } = replacement;
@@ -196,6 +199,7 @@ function afterObservation(replacement: Replacement, seen: Observation): Replacem
   };
 }
 
+/** The numbers are those of the diagram. */
 function nextState(replacement: Replacement, seen: Observation): ReplacementState {
   const { old, state } = replacement;
   const { live, pending, monotonicMs } = seen;
@@ -204,9 +208,10 @@ function nextState(replacement: Replacement, seen: Observation): ReplacementStat
   if (endedMs === undefined) return state;
   const vacant = { kind: 'vacant', endedMs } as const;
   if (state.kind !== 'pending')
-    return pending ? { kind: 'pending', endedMs, pendingMs: monotonicMs } : vacant;
-  if (!pending) return old.pod.guest?.gang?.part === undefined ? state : vacant;
-  return isPast('pending', replacement, seen) ? { kind: 'unusable', endedMs } : state;
+    return pending ? { kind: 'pending', endedMs, pendingMs: monotonicMs } : vacant; // 2 or 1
+  const isOfGangPart = old.pod.guest?.gang?.part !== undefined;
+  if (!pending) return isOfGangPart ? vacant : state; // 3
+  return isPast('pending', replacement, seen) ? { kind: 'unusable', endedMs } : state; // 4
 }
 
 /**

@@ -1,9 +1,8 @@
 /**
  * A new leader restores holds from the open preemption records, and must not restore one that has
- * ended. An ordinary record has one hold, and is closed when that ends. The record of a *move*, which
- * replaces running tasks on other agents, has a further hold for each of them, and stays open until
- * the last one ends. So it marks each ended hold with `holdEnded`: the Pod that shows the end may
- * disappear.
+ * ended. An ordinary record has one hold, and is closed when that ends. The record of a move has
+ * a further hold for each moved task, and stays open until the last one ends. So it marks each ended
+ * hold with `holdEnded`: the Pod that shows the end may disappear.
  */
 
 import { equalJson } from '../../../../common/model/hash.ts';

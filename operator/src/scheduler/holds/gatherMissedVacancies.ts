@@ -32,35 +32,12 @@ const isOfService = (pod: Pod): boolean =>
 
 /**
  * A new leader calls this function. Returns the guests that probably ended since `awayFromMs`,
- * while no operator ran, so that their room (a *vacancy*) can be held for the gated Pods that
+ * while no operator ran, so that their room can be held for the gated Pods that
  * replace them. `decideMissedVacancies` makes the guess.
  */
 export function gatherMissedVacancies(sources: Sources, awayFromMs: number): readonly OldGuest[] {
-  const { pods, podSets } = sources.world;
-  const withHolds = new Set(sources.holds.map(({ jobKey }) => jobKey));
-  for (const key of withHolds)
-    if (sources.successors.vacanciesOf(key).length > 0) withHolds.delete(key);
-  // Skip the PodSets in `withHolds`. They are preempting or accumulating, so their status already
-  // says where their Pods will run.
-  const gated = pods
-    .byIndex('unboundGuest', 'gated')
-    .filter((pod) => isOfService(pod) && !withHolds.has(podSetOf(pod)));
-  const byOwner = Map.groupBy(gated, (pod) => ownerKeyOfPod(pod) ?? '');
-  const services = [...byOwner].map(([owner, waiting]) => {
-    const placed = pods
-      .byIndex('guestOwner', owner)
-      .filter((pod) => pod.spec.nodeName && isReplica(pod));
-    const successors = placed.filter(({ guest }) => (guest?.instance ?? 0) >= FIRST_SUCCESSOR);
-    const { metadata, guest } = waiting[0] as Pod;
-    const { status } = podSets.get({ ...metadata, name: guest?.set ?? '' }) ?? {};
-    return {
-      waiting,
-      lastSuccessionMs: Math.max(...successors.map((pod) => pod.guest?.admittedAtMs ?? 0)),
-      lastPreemptedMs: Math.max(...(status?.preempted ?? []).map(({ at }) => timeOf(at) ?? 0)),
-      placed: placed[0],
-      vacancies: sources.successors.vacanciesOfOwner(owner).length,
-    };
-  });
+  const byOwner = Map.groupBy(gatedWithoutRoom(sources), (pod) => ownerKeyOfPod(pod) ?? '');
+  const services = [...byOwner].map(([owner, waiting]) => serviceFacts(sources, owner, waiting));
   const free = () => {
     const gathered = sources.allocation.snapshot();
     return {
@@ -76,6 +53,34 @@ export function gatherMissedVacancies(sources: Sources, awayFromMs: number): rea
     const instance = guest?.instance ?? 0;
     return { ...task, pod, jobKey, jobUid: jobKey, instance, terminal: true, terminalAtMs: 0 };
   });
+}
+
+/** Leaves out the PodSets that preempt or accumulate: their status says where their Pods will run. */
+function gatedWithoutRoom({ world, holds, successors }: Sources): readonly Pod[] {
+  const withHolds = new Set(holds.map(({ jobKey }) => jobKey));
+  const makingRoom = new Set(
+    withHolds.values().filter((key) => successors.vacanciesOf(key).length === 0),
+  );
+  return world.pods
+    .byIndex('unboundGuest', 'gated')
+    .filter((pod) => isOfService(pod) && !makingRoom.has(podSetOf(pod)));
+}
+
+function serviceFacts({ world, successors }: Sources, owner: string, waiting: readonly Pod[]) {
+  const placed = world.pods
+    .byIndex('guestOwner', owner)
+    .filter((pod) => pod.spec.nodeName && isReplica(pod));
+  const inVacancies = placed.filter(({ guest }) => (guest?.instance ?? 0) >= FIRST_SUCCESSOR);
+  const { metadata, guest } = waiting[0] as Pod;
+  const { status } = world.podSets.get({ ...metadata, name: guest?.set ?? '' }) ?? {};
+  return {
+    waiting,
+    // Each time is -Infinity if that has never happened.
+    lastSuccessionMs: Math.max(...inVacancies.map((pod) => pod.guest?.admittedAtMs ?? 0)),
+    lastPreemptedMs: Math.max(...(status?.preempted ?? []).map(({ at }) => timeOf(at) ?? 0)),
+    placed: placed[0],
+    vacancies: successors.vacanciesOfOwner(owner).length,
+  };
 }
 
 function freeAgents({ world, allocation, holds }: Sources): readonly FreeAgent[] {

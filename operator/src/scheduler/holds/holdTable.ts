@@ -17,8 +17,7 @@ interface Row extends Dependencies {
   value?: unknown;
   /** Undefined once the row is outdated. */
   inputs?: readonly unknown[] | undefined;
-  /** The row's children, by their keys. */
-  rows?: Map<unknown, Row> | undefined;
+  children?: Map<unknown, Row> | undefined;
 }
 
 const newRow = (parent?: Row): Row => ({ parent, topics: [], untilMs: 0, untilWallMs: 0 });
@@ -40,8 +39,8 @@ export class HoldTable {
   isNew = true;
   readonly #clock: Clock;
   readonly #root = newRow();
-  /** The row that is being derived, and its former children that it has not asked for again yet. */
-  #deriving: { readonly row: Row; readonly former?: Row['rows'] } = { row: this.#root };
+  /** The row that is being derived, and those of its former children that it has not asked for yet. */
+  #deriving: { readonly row: Row; readonly unasked?: Row['children'] } = { row: this.#root };
   readonly #byTopic = new Map<string | undefined, Set<Row>>();
   /** Each function returns true while the list that `poll` has read is unchanged. */
   #polls: (() => boolean)[] = [];
@@ -59,7 +58,8 @@ export class HoldTable {
   /** True if `update` would change nothing. */
   get isCurrent(): boolean {
     const { inputs, untilMs, untilWallMs } = this.#root;
-    if (Math.min(untilMs, untilWallMs) < Infinity) this.#readClock();
+    const hasDeadline = Math.min(untilMs, untilWallMs) < Infinity;
+    if (hasDeadline) this.#readClock();
     return (
       inputs !== undefined && this.#isUnexpired(this.#root) && this.#polls.every((poll) => poll())
     );
@@ -83,12 +83,13 @@ export class HoldTable {
 
   /** Returns the value of a row. If it is derived again and is equal, it stays the same object. */
   row<Value>(key: unknown, inputs: readonly unknown[], derive: (on: Dependencies) => Value): Value {
-    const { row: parent, former } = this.#deriving;
-    const row = former?.get(key) ?? parent.rows?.get(key) ?? newRow(parent);
-    former?.delete(key);
-    parent.rows ??= new Map();
-    parent.rows.set(key, row);
-    if (equalJson(row.inputs, inputs) && this.#isUnexpired(row)) row.inputs = inputs;
+    const { row: parent, unasked } = this.#deriving;
+    const row = unasked?.get(key) ?? parent.children?.get(key) ?? newRow(parent);
+    unasked?.delete(key);
+    parent.children ??= new Map();
+    parent.children.set(key, row);
+    const isValid = equalJson(row.inputs, inputs) && this.#isUnexpired(row);
+    if (isValid) row.inputs = inputs;
     else this.#derive(row, inputs, derive);
     parent.untilMs = Math.min(parent.untilMs, row.untilMs);
     parent.untilWallMs = Math.min(parent.untilWallMs, row.untilWallMs);
@@ -103,11 +104,11 @@ export class HoldTable {
 
   #derive(row: Row, inputs: readonly unknown[], derive: (on: Dependencies) => unknown): void {
     const outer = this.#deriving;
-    const former = row.rows;
+    const unasked = row.children;
     for (const topic of row.topics) removeFrom(this.#byTopic, topic, row);
     Object.assign(row, { inputs, topics: [], untilMs: Infinity, untilWallMs: Infinity });
-    this.#deriving = { row, former };
-    row.rows = undefined;
+    this.#deriving = { row, unasked };
+    row.children = undefined;
     try {
       const value = derive(row);
       if (!equalJson(value, row.value)) row.value = value;
@@ -116,14 +117,14 @@ export class HoldTable {
       throw error;
     } finally {
       this.#deriving = outer;
-      for (const unused of former?.values() ?? []) this.#drop(unused);
+      for (const unused of unasked?.values() ?? []) this.#drop(unused);
     }
     for (const topic of row.topics) entryOf(this.#byTopic, topic, () => new Set()).add(row);
   }
 
   #drop(row: Row): void {
     for (const topic of row.topics) removeFrom(this.#byTopic, topic, row);
-    for (const own of row.rows?.values() ?? []) this.#drop(own);
+    for (const child of row.children?.values() ?? []) this.#drop(child);
   }
 
   #readClock(): void {

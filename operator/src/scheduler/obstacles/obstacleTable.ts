@@ -8,15 +8,13 @@
  * | `agents`    | no agent could take it even if empty    | a changed agent                | that agent |
  * | `limit`     | a role or tier is at its limit          | the quotas allow more          | all agents |
  * | `room`      | no such agent has enough free           | a changed agent has enough     | that agent |
- * | `rule`      | other Pods forbid every agent with room | that; a Pod that a rule counts | all agents |
+ * | `rule`      | other Pods forbid every agent with room | room, or a Pod a rule counts   | all agents |
  * | `guarantee` | the quota checks forbid the rest        | any of these                   | all agents |
  *
- * The limit of a pool counts as `guarantee`. When a fallback time or the wait of a retry ends, the
- * task gets another group (`PoolWaits`), and is tested afresh.
+ * The limit of a pool counts as `guarantee`.
  *
- * Reports and passes use these tests once a second, and count offered room as free. Placement has its
- * own wakes (`Lines`), after each update of the ledger, and counts offered room as taken. It also wakes
- * when the workload's tasks or holds change, and in each cycle for `Miss.recheck`.
+ * Reports and passes use these tests once a second, and count offered room as free. Placement does
+ * not use them: it has its own wakes (`Lines`), and counts offered room as taken.
  */
 
 import type { TaskGroup } from '../../../../common/model/job.ts';
@@ -55,8 +53,8 @@ export interface Subject {
 
 /**
  * Says for each obstacle whether the task gets past it. `search.finds` asks whether any agent
- * `passes`, and tests only the agents that have changed in `log`. If the `stamp` changes, it tests
- * all again.
+ * `passes`, and tests only the agents that have changed in `log`. `stamp` sums up all else that the
+ * test reads: if that text changes, all agents are tested again.
  */
 export const GETS_PAST: Record<Obstacle, (subject: Subject, search: AgentSearch) => boolean> = {
   agents: ({ changes, context }, search) =>
@@ -87,6 +85,7 @@ export const GETS_PAST: Record<Obstacle, (subject: Subject, search: AgentSearch)
 
 const freeOn = ({ room }: WithRoom) => room.resources;
 
+/** Searches the agents whose free room has changed, and skips those with too little. */
 const inFreeRoom = ({ changes, group }: Subject) => ({
   log: changes.rooms,
   bound: { needed: group.resources, roomOf: freeOn },
@@ -100,10 +99,7 @@ const fitsOn = (subject: Subject, here: WithRoom): boolean =>
   hasRoom(subject, here) &&
   !failedCheck(hostOf(here.agent, here.room, subject.group.role), subject.context);
 
-/**
- * The quota checks read only an agent's pool, and its *backing*: how its free room counts for
- * guarantees.
- */
+/** The quota checks treat agents without reservations alike if they have the same key. */
 const quotaKeyOf = (agent: AllocatorAgent): string =>
   `${poolOf(agent).name} ${freeBackingOf(agent)}`;
 
@@ -111,10 +107,7 @@ const onePerQuotaKey = memoize((agents: readonly AllocatorAgent[]) =>
   [...Map.groupBy(agents, quotaKeyOf).values()].flatMap((alike) => alike.slice(0, 1)),
 );
 
-/**
- * Returns where the quota checks allow the task: the ids of agents with reservations, and for all
- * other agents their `quotaKeyOf`.
- */
+/** Returns where the quotas allow the task: ids of agents with reservations, and `quotaKeyOf` of others. */
 function allowedByQuota({ sources, simulation, group }: Subject): ReadonlySet<string> {
   const { quota, hosts } = simulation;
   const others = onePerQuotaKey(sources.snapshot().snapshot.agents);

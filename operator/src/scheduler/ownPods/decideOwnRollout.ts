@@ -55,26 +55,27 @@ export type OwnRollout =
  */
 export function decideOwnRollout(facts: Facts): OwnRollout | undefined {
   const { pod, set, predecessors, others } = facts;
+  const ownRules = podRulesOf(pod);
+  const meetsPodRules = (old: Predecessor): boolean =>
+    ownRules.flat().length === 0 || equalJson(podRulesOf(old.pod), ownRules);
   const usable = predecessors.filter(
-    (old) =>
-      revisionOf(old.set) < revisionOf(set) &&
-      (rulesOf(pod).flat().length === 0 || equalJson(rulesOf(old.pod), rulesOf(pod))) &&
-      canStart(pod, old),
+    (old) => revisionOf(old.set) < revisionOf(set) && meetsPodRules(old) && canStart(pod, old),
   );
   const from =
     usable.find((old) => old.pod.metadata.deletionTimestamp) ??
     usable.find((old) => !isReady(old.pod)) ??
     usable[0];
   if (from === undefined || !surges(set)) return undefined;
-  const bound = predecessors.filter((old) => isSameSet(old, from));
-  const wanted = from.set.spec?.replicas ?? bound.length;
-  const keep = Math.min(wanted, mustStay(facts, from));
-  if (keep >= bound.length) return { kind: 'wait', why: whyItStays(facts, from) };
+  const boundCount = predecessors.filter((old) => isSameSet(old, from)).length;
+  const replicas = from.set.spec?.replicas ?? boundCount;
+  const keep = Math.min(replicas, mustStay(facts, from));
+  const mustAllStay = keep >= boundCount;
+  if (mustAllStay) return { kind: 'wait', why: whyItStays(facts, from) };
   // Another waiting Pod could take the freed room first, and leave the cluster without an operator.
   const rival = others.find(
     (other) => (other.spec.priority ?? 0) >= (pod.spec.priority ?? 0) && canStart(other, from),
   );
-  const isAlreadyScaledDown = keep === wanted;
+  const isAlreadyScaledDown = keep === replicas;
   if (rival === undefined || isAlreadyScaledDown) return { kind: 'inherit', from, keep };
   const { namespace, name } = rival.metadata;
   const why = `the waiting Pod ${namespace}/${name} could get it first; add a node, or remove that Pod`;
@@ -124,8 +125,8 @@ const surges = (set: ReplicaSet): boolean =>
 const desiredOf = (set: ReplicaSet): number =>
   numberIn(set, 'deployment.kubernetes.io/desired-replicas');
 
-/** Returns the rules that `canStart` does not check. They count as met if the old Pod has the same. */
-const rulesOf = ({ spec }: Pod) => [
+/** `canStart` does not check these rules about other Pods. They count as met if the old Pod has the same. */
+const podRulesOf = ({ spec }: Pod) => [
   spec.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
   spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
   spec.topologySpreadConstraints?.filter((rule) => rule.whenUnsatisfiable === 'DoNotSchedule') ??

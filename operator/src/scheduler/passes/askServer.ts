@@ -23,9 +23,9 @@ export async function askServer(
   if (workload === undefined) return { agreed: [] };
   // The Pods for which the workload already holds room will be created first.
   const holds = tools.allocation.unspent(tools.holds.requests().filter(servesInstance));
-  const held = holds.filter(({ jobKey }) => jobKey === key).length;
+  const heldCount = holds.filter(({ jobKey }) => jobKey === key).length;
   const tasks = planned.map(({ task }) => task);
-  const admittedCount = await tools.scheduler.admittedCount(workload, tasks, held);
+  const admittedCount = await tools.scheduler.admittedCount(workload, tasks, heldCount);
   const admitted = planned.slice(0, admittedCount);
   const victims = admitted.flatMap(({ plan, askedLater }) =>
     plan.victims.filter((victim) => !askedLater?.includes(victim)),
@@ -33,15 +33,14 @@ export async function askServer(
   const refusals = victims.length === 0 ? undefined : await refusalsAmong(tools, victims);
   const refused = victims.find((victim) => refusals?.has(victim));
   if (refused === undefined) return { agreed: withCreatedVictims(tools, admitted) };
-  const count = admitted.findIndex(({ plan }) => plan.victims.includes(refused));
-  const agreed = withCreatedVictims(tools, admitted.slice(0, count));
+  const firstRefused = admitted.findIndex(({ plan }) => plan.victims.includes(refused));
+  const agreed = withCreatedVictims(tools, admitted.slice(0, firstRefused));
   return { agreed, refusal: refusals?.get(refused) };
 }
 
 /**
- * Gives each victim that was chosen during its launch the Pod that has been created since. The result
- * ends before the first plan that still lacks one: a record names its victims by uid, so that task
- * would never be evicted. The next pass decides again.
+ * A task may be chosen as a victim before its Pod exists, but a record names its victims by uid.
+ * Looks up such Pods again, and ends the result before the first plan that still lacks one.
  */
 function withCreatedVictims(
   { world }: PlanTools,

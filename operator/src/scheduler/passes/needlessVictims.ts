@@ -24,20 +24,21 @@ import { holdsBeside } from './yieldingHolds.ts';
  * Returns the room that the instances for which `isAsked` is true would find without an eviction, if
  * they gave up their holds now. Returns undefined if one of them would find none.
  *
- * Most tasks simply start in room that comes free, which ends their preemption. But a gang and a
- * successor wait for their held room, and no task adds free room to a hold that still waits.
- * It searches as a pass does, so the next pass will find that room too, and not the same victims.
+ * A gang and a successor need this check, because they wait for their held room even if other room
+ * comes free. The search is that of a pass, so the next pass will find the same room.
  */
 export function roomWithoutVictims(
   tools: PlanTools,
   { key, successors = [] }: Workload,
   isAsked: (instance: number) => boolean,
 ): readonly PlannedTask[] | undefined {
-  const own = tools.holds.allRequests().filter((of) => of.jobKey === key && isAsked(of.instance));
-  const state = gatherPreemption({ ...tools, holds: holdsBeside(tools, own, new Set([key])) });
+  const givenUp = tools.holds
+    .allRequests()
+    .filter((hold) => hold.jobKey === key && isAsked(hold.instance));
+  const state = gatherPreemption({ ...tools, holds: holdsBeside(tools, givenUp, new Set([key])) });
   // The old task of a successor ends in any case.
-  for (const { victims, movedPod } of own)
-    for (const old of victims) if (old.pod.metadata.uid === movedPod) expectEnd(state, old);
+  for (const { victims, movedPod: oldUid } of givenUp)
+    for (const old of victims) if (old.pod.metadata.uid === oldUid) expectEnd(state, old);
   const waiting = [...tools.scheduler.front(), ...successors.map(({ task }) => task)].filter(
     ({ group, instance }) => group.jobKey === key && isAsked(instance),
   );
@@ -53,6 +54,8 @@ export function roomWithoutVictims(
   }
   return found;
 }
+
+const KEEPS_RUNNING = -1;
 
 interface Spared {
   /** The records that have lost victims. */
@@ -123,19 +126,19 @@ function trySparing(
   const rescind: OfferId[] = [];
   for (const task of victims) {
     forecast.handedOver.delete(task);
-    expectEnd(state, task, -1);
+    expectEnd(state, task, KEEPS_RUNNING);
   }
+  const stillFits = (holder: Placed): boolean => {
+    const { group, agent } = holder;
+    forecast.unplace(holder);
+    const fits = obstacleAfterGangs(state, group, agent) === undefined;
+    if (fits) rescind.push(...delayOn(forecast, group, agent).rescind);
+    forecast.place(group, agent, holder);
+    return fits;
+  };
   // To spare members of a gang is useless if the gang stops anyway, as it loses other members.
-  const isSpared =
-    withBrokenGangs(state, victims).length === victims.length &&
-    holders.every((placed) => {
-      const { group, agent } = placed;
-      forecast.unplace(placed);
-      const fits = obstacleAfterGangs(state, group, agent) === undefined;
-      if (fits) rescind.push(...delayOn(forecast, group, agent).rescind);
-      forecast.place(group, agent, placed);
-      return fits;
-    });
-  if (!isSpared) for (const task of victims) expectEnd(state, task);
-  return isSpared ? rescind : undefined;
+  const breaksAnyway = withBrokenGangs(state, victims).length !== victims.length;
+  if (!breaksAnyway && holders.every(stillFits)) return rescind;
+  for (const task of victims) expectEnd(state, task);
+  return undefined;
 }

@@ -7,7 +7,6 @@ import type { GatheredState } from './gatherPreemption.ts';
 /** What a pass has decided for the waiting tasks of one workload: the input of `commitPlan`. */
 export interface Plan {
   readonly planned: readonly PlannedTask[];
-  /** The state in which it was decided. */
   readonly state: GatheredState;
   /** True for the missing members of a gang. Either all of them get their room, or none does. */
   readonly isWhole?: boolean;

@@ -2,11 +2,10 @@
 export const ASKING_MINUTES = 15;
 
 /**
- * Rotates the order in which *owners* (workloads and frameworks) get placeholders. A placeholder is
- * a Pod that asks a node autoscaler for room. Placeholders count against the limits of a role and a
- * namespace, and several owners share these limits. If an owner's tasks fit on no type of node, its
- * placeholders could use up the limits for ever. So if an owner launches no task within
- * `ASKING_MINUTES`, it moves to the back of the order.
+ * Rotates the order in which *owners* (workloads and frameworks) get placeholders, which count
+ * against the limits that they share. If an owner's tasks fit on no type of node, its placeholders
+ * could use up these limits for ever. So an owner that launches no task within `ASKING_MINUTES`
+ * moves to the back of the order.
  */
 export class AskingOrder {
   /** For each owner, the time since which it has had placeholders. A launch resets it. */
@@ -28,10 +27,7 @@ export class AskingOrder {
     for (const key of this.#endedMs.keys()) if (!waiting.has(key)) this.#endedMs.delete(key);
   }
 
-  /**
-   * Finds the owners that have had placeholders for `ASKING_MINUTES` without a launch. Moves them to
-   * the back of the order, and returns them. `asking` lists the owners that have placeholders now.
-   */
+  /** Moves the owners whose time is up to the back, and returns them. `asking` have placeholders now. */
   advance(asking: ReadonlySet<string>, nowMs: number): readonly string[] {
     for (const key of this.#startedMs.keys()) if (!asking.has(key)) this.#startedMs.delete(key);
     const ended: string[] = [];

@@ -9,7 +9,7 @@ import {
 /** A gang asks one pool for this long, and then the next. Most nodes start sooner. */
 export const GANG_TRY_MS = 300_000;
 
-/** A number of placeholders that ask for a node in any of these pools, the first if possible. */
+/** So many placeholders ask for a node in any of these pools, the first if possible. */
 export interface PoolAsk {
   readonly pools: readonly PoolChoice[];
   readonly count: number;
@@ -52,23 +52,19 @@ export function decidePoolAsks({ gang }: TaskGroup, facts: AskFacts): readonly P
 
 /** Moves the steps that have had their time to the end. `fromMs` is when the order last changed. */
 function afterFallback(steps: PoolChoices, { sinceMs, nowMs }: AskFacts) {
-  let first = 0;
+  let expired = 0;
   let fromMs = sinceMs;
   for (const [at, step] of steps.slice(0, -1).entries()) {
-    const untilMs = fromMs + fallbackMsOf(step);
-    if (nowMs < untilMs) break;
-    if (untilMs > fromMs) {
-      first = at + 1;
-      fromMs = untilMs;
-    }
+    const fallbackMs = fallbackMsOf(step);
+    if (nowMs < fromMs + fallbackMs) break;
+    // A step without `fallbackSeconds` moves only together with a later step that expires.
+    if (fallbackMs > 0) expired = at + 1;
+    fromMs += fallbackMs;
   }
-  return { steps: [...steps.slice(first), ...steps.slice(0, first)], fromMs };
+  return { steps: [...steps.slice(expired), ...steps.slice(0, expired)], fromMs };
 }
 
-/**
- * Deals each pool to as many placeholders as its limits allow, in a circle: each gets one before any
- * gets two.
- */
+/** Deals each pool to as many placeholders as its limits allow. Each gets one before any gets two. */
 function dealPools(
   pools: readonly PoolChoice[],
   wanted: number,

@@ -32,10 +32,7 @@ export class AdmissionCheck {
     this.#cache = new DryRunCache<Answer>(options.clock, DRY_RUN_USES.preemption);
   }
 
-  /**
-   * Returns how many of `tasks` the API server would admit now. For the parameters, see
-   * `WorkloadScheduler.admittedCount`.
-   */
+  /** See `WorkloadScheduler.admittedCount`. */
   async count(
     workload: Workload,
     tasks: readonly PendingTask[],
@@ -68,10 +65,7 @@ export class AdmissionCheck {
     return answer;
   }
 
-  /**
-   * Returns why the API server would refuse the workload's pending Pods, according to the last
-   * check. Returns undefined if no refusal is cached.
-   */
+  /** Returns why the last check found the workload's pending Pods refused, if that is still cached. */
   refusalOf(workload: Workload): JobFault | undefined {
     for (const hash of new Set(demandsOf(workload).map(({ templateHash }) => templateHash))) {
       const last = this.#cache.lastFailure(keyOf(workload, hash));

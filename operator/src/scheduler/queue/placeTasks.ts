@@ -9,8 +9,7 @@
  * 3. Two kinds of task go before the order of shares (`#defers`, `#clientsBefore`): a task that could
  *    evict the task whose turn it is, and a service's task that is *served first* (`ServedFirst`).
  *
- * A *line* is the pending tasks of one task group, and a *cursor* points at its next task. A line
- * whose best place is in another pool moves there. A line sleeps when all its tasks were tried.
+ * A *cursor* points at a line's next task. A line whose best place is in another pool moves there.
  */
 
 import { isEssential } from '../../../../common/model/grade.ts';
@@ -71,12 +70,11 @@ class Placing {
   readonly #startableMembers: ReadonlySet<PendingTask>;
   readonly #matcher: Matcher;
   readonly #placed = new Map<Demand, Placement>();
+  readonly #unusable: Hold[] = [];
   readonly #misses = new Map<Line, Miss[]>();
   /** The last task of each line that has no hold and found no place. Its equals need not be tried. */
   readonly #lastMissed = new Map<Line, PendingTask>();
-  /** The resources of the placed tasks, by the uid of their job. */
   readonly #placedByJob = new Map<string, Resources>();
-  /** The number of placed tasks, by their service. */
   readonly #placedByService = new Map<string | undefined, number>();
   /** The queued lines whose next task could preempt the lower tiers. */
   readonly #preemptingLines = new Set<Line>();
@@ -85,10 +83,7 @@ class Placing {
   readonly #queues: PoolQueues;
   /** True once the round has done something that the next round need not repeat. */
   #hasProgress = false;
-  /**
-   * How many agents the repeated searches have read in vain. They have their own limit, so they
-   * starve no line.
-   */
+  /** The agents that repeated searches have read in vain. A limit of their own protects other lines. */
   #rescanned = 0;
   /** The last result of `#reclaimerOf`, which tries this role first the next time. */
   #lastReclaimer: RolePath | undefined;
@@ -121,24 +116,28 @@ class Placing {
   }
 
   run(): Placed {
-    const { toTry } = this.#input;
-    const placed = this.#placed;
-    const unusable: Hold[] = [];
+    const isComplete = this.#startInHolds() && this.#takeTurns();
+    return { placed: this.#placed, unusable: this.#unusable, isComplete };
+  }
+
+  /** Step 1. Returns false if the round is full. */
+  #startInHolds(): boolean {
     const holding = new Set(Array.from(this.#holdByTask.keys(), ({ group }) => group));
-    for (const line of toTry.filter(({ group }) => holding.has(group)))
+    for (const line of this.#input.toTry.filter(({ group }) => holding.has(group)))
       for (const demand of line.demands) {
         const hold = this.#readyHoldOf(demand.task);
         if (hold === undefined) continue;
-        if (this.#isFull()) return { placed, unusable, isComplete: false };
+        if (this.#isFull()) return false;
         if (this.#try(line, demand) === 'placed') continue;
-        // The task of an early hold only waits for quota, or for the tasks of other holds.
-        if (this.#matcher.early.has(hold)) continue;
+        const waitsForQuotaOrOtherHolds = this.#matcher.early.has(hold);
+        if (waitsForQuotaOrOtherHolds) continue;
         // The task of a partial hold also needs other room, which may be held for another task.
-        if (fits(line.group.resources, hold.resources)) unusable.push(hold);
+        if (fits(line.group.resources, hold.resources)) this.#unusable.push(hold);
       }
-    return { placed, unusable, isComplete: this.#takeTurns() };
+    return true;
   }
 
+  /** Steps 2 and 3. Returns false if the round is full. */
   #takeTurns(): boolean {
     const { toTry, rooms } = this.#input;
     this.#queues.skipUnchanged(toTry, rooms);
@@ -180,19 +179,18 @@ class Placing {
    */
   #visitPools(): boolean {
     const { visitedPools } = this.#input.lines;
-    // Undefined during the rest of a sweep that an earlier round has begun.
-    let turnsBeforeSweep = visitedPools.size === 0 ? 0 : undefined;
+    let isWholeSweep = visitedPools.size === 0;
     for (;;) {
-      const pool = this.#queues.nextPool(visitedPools);
-      if (pool === undefined) {
-        visitedPools.clear();
-        if (turnsBeforeSweep === this.#queues.turns) return true;
-        turnsBeforeSweep = this.#queues.turns;
-      } else if (this.#isFull()) return false;
-      else {
+      const turnsBefore = this.#queues.turns;
+      let pool = this.#queues.nextPool(visitedPools);
+      for (; pool !== undefined; pool = this.#queues.nextPool(visitedPools)) {
+        if (this.#isFull()) return false;
         visitedPools.add(pool);
         this.#visit(pool);
       }
+      visitedPools.clear();
+      if (isWholeSweep && this.#queues.turns === turnsBefore) return true;
+      isWholeSweep = true;
     }
   }
 
@@ -215,13 +213,14 @@ class Placing {
    */
   #clientsBefore(client: Client | undefined, pool: string, stage?: Stage): readonly Client[] {
     const { precedence } = this.#input;
-    const own = client && this.#nextGroupOf(client, pool);
-    const isServedFirst = client !== undefined && this.#servedFirstOf(client, pool) !== undefined;
-    let starting: readonly TaskGroup[] = [];
-    if (client === undefined) starting = precedence?.exposedFrameworks() ?? [];
-    else if (own !== undefined && !isServedFirst) starting = [own];
-    const frameworks = starting.flatMap((group) => precedence?.frameworksBefore(group, pool) ?? []);
-    if (own === undefined || own.tier === 'production') return frameworks;
+    const frameworksBefore = (group: TaskGroup) => precedence?.frameworksBefore(group, pool) ?? [];
+    if (client === undefined)
+      return precedence?.exposedFrameworks().flatMap(frameworksBefore) ?? [];
+    const own = this.#nextGroupOf(client, pool);
+    const isServedFirst = this.#servedFirstOf(client, pool) !== undefined;
+    if (own === undefined) return [];
+    const frameworks = isServedFirst ? [] : frameworksBefore(own);
+    if (own.tier === 'production') return frameworks;
     const evictors = Array.from(this.#preemptingLines, ({ group: { role } }): Client => ({ role }))
       .filter(({ role }) => this.#nextTaskIn(pool, role)?.group.tier === 'production')
       .concat(frameworks);
@@ -293,10 +292,10 @@ class Placing {
       !guaranteeRoom || !isEmpty(min(guaranteeRoom, line.group.resources));
     while (this.#queues.of(pool, role).some(mayUseTurn)) {
       if (isOver() || this.#queues.postpones(pool, role)) return 'stop';
-      const first = guaranteeRoom ? undefined : this.#servedFirstOf({ role }, pool);
-      const cursor = this.#queues.take(pool, role, first);
+      const servedFirst = guaranteeRoom ? undefined : this.#servedFirstOf({ role }, pool);
+      const cursor = this.#queues.take(pool, role, servedFirst);
       if (this.#useTurn(cursor, pool)) return 'placed';
-      if (first) return 'missed';
+      if (servedFirst) return 'missed';
       // The role may have had this turn only by the rank of the task that found no place.
       const next = guaranteeRoom ? undefined : this.#nextTaskIn(pool, role)?.group;
       if (next && (next.tier !== cursor.line.group.tier || precedence?.isAtRiskOfReclaim(next)))
@@ -329,10 +328,7 @@ class Placing {
     return isPlaced;
   }
 
-  /**
-   * Takes a workload out of its backlog of equal workloads. The one that moves up gets a turn in this
-   * round.
-   */
+  /** Takes a workload out of its backlog. The one that moves up gets a turn in this round. */
   #leaveBacklog({ group }: Line): void {
     const { backlogs, lines } = this.#input;
     const next = backlogs?.leave(group.jobKey);
@@ -342,7 +338,6 @@ class Placing {
 
   #try(line: Line, demand: Demand, turnIn?: readonly string[]): 'placed' | 'missed' | 'elsewhere' {
     const { task } = demand;
-    const { jobUid, resources, revocable } = task.group;
     const count = Math.min(line.demands.length, MAX_PER_ROUND.tasks);
     // If an equal task has found no room, this one can start only in its own hold.
     const lastMiss = line.group.gang ? undefined : this.#misses.get(line)?.at(-1);
@@ -358,20 +353,26 @@ class Placing {
     }
     this.#hasProgress = true;
     if (found.kind === 'elsewhere') line.pool = found.pool;
-    else {
-      this.#placed.set(demand, found);
-      const hold = this.#holdByTask.get(task);
-      if (!hold || !isWhole(hold)) this.#input.precedence?.noteStart(task.group, found.agent);
-      this.#input.nextInLine?.notePlaced(task.group);
-      if (serviceOf(task.group)) this.#input.servedFirst?.().notePlaced(task.group);
-      this.#input.jobShares.users?.charge(task.group);
-      this.#placedByService.set(serviceOf(task.group), this.#countPlacedOf(task.group) + 1);
-      this.#placedByJob.set(
-        jobUid,
-        sumOf([this.#placedByJob.get(jobUid) ?? {}, resources, revocable]),
-      );
-    }
+    else this.#notePlaced(demand, found);
     return found.kind;
+  }
+
+  #notePlaced(demand: Demand, placement: Placement): void {
+    const { precedence, nextInLine, servedFirst, jobShares } = this.#input;
+    const { group } = demand.task;
+    const { jobUid, resources, revocable } = group;
+    this.#placed.set(demand, placement);
+    const hold = this.#holdByTask.get(demand.task);
+    // The constructor has already noted the starts in whole holds.
+    if (!hold || !isWhole(hold)) precedence?.noteStart(group, placement.agent);
+    nextInLine?.notePlaced(group);
+    if (serviceOf(group)) servedFirst?.().notePlaced(group);
+    jobShares.users?.charge(group);
+    this.#placedByService.set(serviceOf(group), this.#countPlacedOf(group) + 1);
+    this.#placedByJob.set(
+      jobUid,
+      sumOf([this.#placedByJob.get(jobUid) ?? {}, resources, revocable]),
+    );
   }
 
   /** Finds the line's next task to try, starting at `from`. Without one, the line goes to sleep. */
@@ -385,6 +386,7 @@ class Placing {
       // A member waits for the holds of its gang, or for the Pods of the other members.
       this.#noteMiss(line, { kind: 'missed', isRuled: true });
     }
+    // A line's first search of all agents in a cycle is progress, even if it has found nothing.
     this.#hasProgress ||= line.agentsToTry === undefined && !this.#repeatsFullSearch(line);
     lines.sleep(line, this.#misses.get(line) ?? [], cycle);
     return [];
@@ -392,7 +394,7 @@ class Placing {
 
   /**
    * Whether the task need not be tried, because an equal one has found no place. It is tried if it
-   * has an advantage over that one: a hold, or quota that is set aside for it (a *promise*).
+   * has an advantage over that one: a hold or a promise.
    */
   #isBlocked(line: Line, task: PendingTask): boolean {
     const missed = this.#lastMissed.get(line);

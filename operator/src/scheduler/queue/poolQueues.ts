@@ -1,7 +1,6 @@
 /**
  * Orders the pending tasks of one round for `placeTasks`. Each pool of nodes has its own turns, so
- * each pool has one queue for each role. A queue holds *lines*: a line is the pending tasks of one
- * task group.
+ * each pool has one queue of lines for each role.
  *
  * A line waits in one pool at a time, and moves on if its best place is in another. The pools to
  * which it may still move *expect* it. Example: a task tries `reserved` before `spot`. While its line
@@ -32,10 +31,7 @@ export interface Cursor extends Turn {
   readonly hadTurnIn?: readonly string[];
 }
 
-/**
- * Returns the pools that a task's rules may allow. Each *step* has pools that it likes equally, best
- * step first.
- */
+/** Returns the pools that a task may use, as *steps* of equally good pools. The best step is first. */
 const likelySteps = memoizePair((pools: readonly Pool[], group: TaskGroup) =>
   poolSteps(pools, group)
     .map((step) => step.filter((pool) => maySelect(group, pool)).map(({ name }) => name))
@@ -49,10 +45,7 @@ export class PoolQueues {
   readonly #pools: readonly Pool[];
   /** The lines of each pool and role. The next one comes last. No entry is empty. */
   readonly #queues = new Map<string, Map<RolePath, Cursor[]>>();
-  /**
-   * The roles that have lines, by `#rivalsKeyOf`. *Rivals* wait in one pool, and may reclaim from
-   * each other.
-   */
+  /** The roles with lines, by `#rivalsKeyOf`. *Rivals* wait in one pool, and may reclaim from each other. */
   readonly #rivals = new Map<string, Set<RolePath>>();
   readonly #rivalsKeyOf: (role: RolePath, pool: string) => string;
   readonly #unsorted = new Set<Cursor[]>();
@@ -66,19 +59,18 @@ export class PoolQueues {
   }
 
   /**
-   * Starts each line in its first pool in which any line has a changed agent to try. A line skips a
-   * pool only if all lines do, because it could otherwise overtake a more urgent line in the next
-   * pool.
+   * A line that has found no room tries only the agents that have changed since (`agentsToTry`). If
+   * all lines are in that state, each starts in its first pool that has any changed agent. All lines
+   * skip the same pools, or one could overtake a more urgent line in the next pool.
    */
   skipUnchanged(lines: readonly Line[], rooms: Pick<Rooms, 'poolsOf'>): void {
-    if (this.#pools.length === 1 || lines.some(({ agentsToTry }) => agentsToTry === undefined))
-      return;
-    const changed = rooms.poolsOf(
-      new Set(lines.flatMap(({ agentsToTry = [] }) => [...agentsToTry])),
-    );
+    if (this.#pools.length === 1) return;
+    if (lines.some(({ agentsToTry }) => agentsToTry === undefined)) return;
+    const changedAgents = new Set(lines.flatMap(({ agentsToTry = [] }) => [...agentsToTry]));
+    const changedPools = rooms.poolsOf(changedAgents);
     for (const line of lines)
       for (const step of likelySteps(this.#pools, line.group))
-        line.pool ??= step.find((name) => changed.has(name));
+        line.pool ??= step.find((name) => changedPools.has(name));
   }
 
   /** Queues a line where it last found room, or else in its first pool. */
@@ -98,7 +90,9 @@ export class PoolQueues {
   /** Returns the role's lines in the pool. The next one comes last. */
   of(pool: string, role: RolePath): readonly Cursor[] {
     const queue = this.#queues.get(pool)?.get(role) ?? [];
-    return this.#unsorted.delete(queue) ? queue.sort((left, right) => byTurn(right, left)) : queue;
+    const wasUnsorted = this.#unsorted.delete(queue);
+    if (wasUnsorted) queue.sort((left, right) => byTurn(right, left));
+    return queue;
   }
 
   /** Returns the next line of this line's role, in the pool where this line waits. */
@@ -120,7 +114,7 @@ export class PoolQueues {
     return cursor;
   }
 
-  /** Ranks the lines of a job again, in all pools. In a fair role, the other lines of its user move too. */
+  /** Ranks the lines of a job again, in all pools. A *fair* role orders its lines by user, so all may move. */
   rerank({ role, jobUid }: TaskGroup, turnOf: (cursor: Cursor) => Turn): void {
     for (const roles of this.#queues.values()) {
       const queue = roles.get(role) ?? [];
@@ -128,7 +122,8 @@ export class PoolQueues {
         Object.assign(cursor, turnOf(cursor));
         this.#unsorted.add(queue);
       }
-      if (queue[0]?.user) this.#unsorted.add(queue);
+      const isFairRole = Boolean(queue[0]?.user);
+      if (isFairRole) this.#unsorted.add(queue);
     }
   }
 
@@ -174,8 +169,8 @@ export class PoolQueues {
   }
 
   #poolOf({ pool, group }: Line): string {
-    const [first = DEFAULT_POOL, second] = this.#pools;
-    if (second === undefined) return first.name;
+    const [first = DEFAULT_POOL] = this.#pools;
+    if (this.#pools.length <= 1) return first.name;
     const known = this.#pools.find(({ name }) => name === pool);
     return known?.name ?? likelySteps(this.#pools, group)[0]?.[0] ?? first.name;
   }

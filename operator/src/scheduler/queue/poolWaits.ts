@@ -41,8 +41,8 @@ interface TaskWaits {
 export class PoolWaits {
   readonly catalog: PoolCatalog;
   readonly #options: Options;
-  /** The pending tasks of each workload, and the waits that `apply` gave them, as text. */
-  readonly #applied = new Map<string, { pending: readonly Demand[]; waits: string }>();
+  /** The pending tasks of each workload, and a fingerprint of the waits that `apply` gave them. */
+  readonly #applied = new Map<string, { pending: readonly Demand[]; fingerprint: string }>();
   /** The workloads with a task whose fallback times have not all passed. `review` decides them again. */
   readonly #mayStillWait = new Set<string>();
   readonly #retries: RetryWaits;
@@ -66,9 +66,9 @@ export class PoolWaits {
 
   /** Returns the pending tasks of a workload, with the pools and agents that are closed to them now. */
   apply(key: string, pending: readonly Demand[]): readonly Demand[] {
-    const waits = this.#decide(key, pending);
+    const waits = this.#refresh(key, pending);
     if (pending.length === 0) this.#applied.delete(key);
-    else this.#applied.set(key, { pending, waits: textOf(waits) });
+    else this.#applied.set(key, { pending, fingerprint: fingerprintOf(waits) });
     if (waits.size === 0) return this.#retries.apply(key, pending);
     const waitOf = new Map(
       [...waits].flatMap(([tasks, wait]) => tasks.map((each) => [each, wait])),
@@ -86,8 +86,8 @@ export class PoolWaits {
     const retrying = this.#retries.review();
     this.#reviewAt(this.#retries.nextEndMs());
     const withOtherPools = [...this.#mayStillWait].filter((key) => {
-      const { pending = [], waits } = this.#applied.get(key) ?? {};
-      return textOf(this.#decide(key, pending)) !== waits;
+      const { pending = [], fingerprint } = this.#applied.get(key) ?? {};
+      return fingerprintOf(this.#refresh(key, pending)) !== fingerprint;
     });
     return [...new Set([...withOtherPools, ...retrying])];
   }
@@ -99,7 +99,7 @@ export class PoolWaits {
     return pools || retry ? { pools, retry } : undefined;
   }
 
-  /** Outside a gang, the report ignores the holds unless every pending task of the workload has one. */
+  /** A report covers all pending tasks, so outside a gang the holds count only if each task has one. */
   #poolWaitOf(group: TaskGroup, sinceMs: number): PoolWait | undefined {
     if (!this.#hasFallback() || !isInMainPart(group.gang)) return undefined;
     const { pending = [] } = this.#applied.get(group.jobKey) ?? {};
@@ -109,7 +109,8 @@ export class PoolWaits {
       : this.#decideWait(group, sinceMs, holds.length < pending.length ? [] : holds);
   }
 
-  #decide(key: string, pending: readonly Demand[]): Waits {
+  /** Returns the present waits of a workload, and arranges for their next review. */
+  #refresh(key: string, pending: readonly Demand[]): Waits {
     const waits = new Map<readonly Demand[], PoolWait>();
     this.#mayStillWait.delete(key);
     if (!this.#hasFallback()) return waits;
@@ -165,7 +166,7 @@ export class PoolWaits {
 /** Maps each list of tasks that wait alike to their wait. */
 type Waits = ReadonlyMap<readonly Demand[], PoolWait>;
 
-const textOf = (waits: Waits): string =>
+const fingerprintOf = (waits: Waits): string =>
   JSON.stringify(Array.from(waits, ([own, wait]) => [own[0]?.task.podName, own.length, wait]));
 
 const byWorkload = memoize((holds: LedgerNews['holds']) =>
@@ -181,15 +182,15 @@ const oldestOf = (demands: readonly Demand[]): number =>
  */
 const waitingAlike = memoize((pending: readonly Demand[]) => {
   const main = pending.filter(({ task }) => isInMainPart(task.group.gang));
-  return [...Map.groupBy(main, ({ task: { group } }) => (group.gang ? 'gang' : group)).values()]
-    .flatMap((alike) => [
-      ...Map.groupBy(alike, ({ task }) => (task.group.gang ? 0 : task.sinceMs)).values(),
-    ])
-    .map((demands) => ({
-      group: (demands[0] as Demand).task.group,
-      sinceMs: oldestOf(demands),
-      demands,
-    }));
+  const byGroup = Map.groupBy(main, ({ task: { group } }) => (group.gang ? 'gang' : group));
+  const lists = [...byGroup.values()].flatMap((ofGroup) => [
+    ...Map.groupBy(ofGroup, ({ task }) => (task.group.gang ? 'gang' : task.sinceMs)).values(),
+  ]);
+  return lists.map((demands) => ({
+    group: (demands[0] as Demand).task.group,
+    sinceMs: oldestOf(demands),
+    demands,
+  }));
 });
 
 const NO_HOLDS: readonly Hold[] = [];

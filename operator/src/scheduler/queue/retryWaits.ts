@@ -33,6 +33,7 @@ import type { SchedulerTools } from '../schedulerTools.ts';
 import type { Demand } from '../workload.ts';
 
 export const SPARE_WAIT_MS = 180_000;
+const IN_EACH_CYCLE = 0;
 
 export interface RetryWait {
   readonly avoided: readonly AgentId[];
@@ -58,10 +59,7 @@ interface Entry {
   dueMs: number;
 }
 
-/**
- * A new leader continues the waits: it reads the failed Pods that still exist, and the stored cause
- * of each wait.
- */
+/** A new leader continues the waits from the failed Pods that still exist, and from the stored causes. */
 export class RetryWaits {
   readonly #options: Options;
   readonly #entries = new Map<string, Entry>();
@@ -74,7 +72,7 @@ export class RetryWaits {
 
   /** Returns the pending tasks of a workload, with the agents that its retries avoid now. */
   apply(key: string, pending: readonly Demand[]): readonly Demand[] {
-    const waits = this.#decide(key, pending);
+    const waits = this.#refresh(key, pending);
     if (waits.size === 0) return pending;
     return pending.map(({ task, ...demand }) => ({
       ...demand,
@@ -90,7 +88,7 @@ export class RetryWaits {
     );
     this.#changed.clear();
     return due.flatMap(([key, { pending, waits }]) =>
-      equalJson([...waits], [...this.#decide(key, pending)]) ? [] : key,
+      equalJson([...waits], [...this.#refresh(key, pending)]) ? [] : key,
     );
   }
 
@@ -108,8 +106,9 @@ export class RetryWaits {
     return all.find(({ state }) => state !== 'backingOff') ?? all[0];
   }
 
-  #decide(key: string, pending: readonly Demand[]): Entry['waits'] {
-    const { world, workloads, clock, allocation, holdsOf } = this.#options;
+  /** Replaces the workload's entry, and returns its waits. */
+  #refresh(key: string, pending: readonly Demand[]): Entry['waits'] {
+    const { world, workloads, clock, allocation } = this.#options;
     const formerWaits = this.#entries.get(key)?.waits;
     const hadPassedRoom = (pod: string): boolean =>
       formerWaits?.size
@@ -117,41 +116,57 @@ export class RetryWaits {
         : showsPassedRoom(workloads.get(key));
     const failures = (pending[0] && world.retriedOf?.(pending[0].task.group.jobUid)) ?? [];
     const retries = pending.filter((demand) => waitEndMs(demand, failures) > clock.nowMs());
-    const blamed = failures.filter(({ isAvoided }) => isAvoided);
-    const failedOn = [...new Set(blamed.map(({ agent }) => agent))].sort();
-    const dueMs = Math.min(...failures.map(({ untilMs }) => untilMs));
-    // The end of any Pod on one of these agents may begin or end a wait.
-    const watched = failures.map(({ agent }) => agent);
-    const entry: Entry = { pending, waits: new Map(), watched, dueMs };
+    const entry = entryWithoutWaits(pending, failures);
     if (retries.length === 0) this.#entries.delete(key);
     else this.#entries.set(key, entry);
+
+    const blamed = failures.filter(({ isAvoided }) => isAvoided);
+    const failedOn = [...new Set(blamed.map(({ agent }) => agent))].sort();
     if (failedOn.length === 0) return entry.waits;
     for (const [group, alike] of Map.groupBy(retries, ({ task }) => task.group)) {
       const otherAgent = findOtherAgent(allocation, group, failedOn);
       if (otherAgent === undefined) continue;
       entry.watched.push(otherAgent);
       const lacks = failedOn.map((agent) => lackOn(allocation, group, agent));
-      const hasRoom = lacks.includes(undefined);
-      // Quota can come without a change of these agents, so each cycle looks again.
-      if (lacks.includes('quota')) entry.dueMs = 0;
-      for (const demand of alike) {
-        const { task, notBeforeMs = 0 } = demand;
-        const untilMs = waitEndMs(demand, failures);
-        // The retry does not avoid an agent on which room is held for it.
-        const heldOn = holdsOf(key).find(({ instance }) => instance === task.instance)?.agent;
-        const hasPassedRoom = hadPassedRoom(task.podName) || (hasRoom && !heldOn);
-        const isDue = notBeforeMs <= clock.nowMs();
-        entry.dueMs = Math.min(entry.dueMs, untilMs, isDue ? Infinity : notBeforeMs);
-        const stateOnceDue = hasPassedRoom ? 'passedRoom' : 'noRoom';
-        entry.waits.set(task.podName, {
-          avoided: failedOn.filter((agent) => agent !== heldOn),
-          untilMs,
-          state: isDue ? stateOnceDue : 'backingOff',
-        });
-      }
+      // Quota can come without a change of these agents.
+      if (lacks.includes('quota')) entry.dueMs = IN_EACH_CYCLE;
+      const facts = { failures, failedOn, hasRoom: lacks.includes('nothing'), hadPassedRoom };
+      for (const demand of alike) this.#addWait(key, entry, demand, facts);
     }
     return entry.waits;
   }
+
+  #addWait(key: string, entry: Entry, demand: Demand, facts: RetryFacts): void {
+    const { clock, holdsOf } = this.#options;
+    const { failures, failedOn, hasRoom, hadPassedRoom } = facts;
+    const { task, notBeforeMs = 0 } = demand;
+    const untilMs = waitEndMs(demand, failures);
+    // The retry does not avoid an agent on which room is held for it.
+    const heldOn = holdsOf(key).find(({ instance }) => instance === task.instance)?.agent;
+    const hasPassedRoom = hadPassedRoom(task.podName) || (hasRoom && !heldOn);
+    const isDue = notBeforeMs <= clock.nowMs();
+    entry.dueMs = Math.min(entry.dueMs, untilMs, isDue ? Infinity : notBeforeMs);
+    const stateOnceDue = hasPassedRoom ? 'passedRoom' : 'noRoom';
+    entry.waits.set(task.podName, {
+      avoided: failedOn.filter((agent) => agent !== heldOn),
+      untilMs,
+      state: isDue ? stateOnceDue : 'backingOff',
+    });
+  }
+}
+
+interface RetryFacts {
+  readonly failures: readonly RetriedFailure[];
+  readonly failedOn: readonly AgentId[];
+  /** True if the retry could start on one of `failedOn` now. */
+  readonly hasRoom: boolean;
+  readonly hadPassedRoom: (podName: string) => boolean;
+}
+
+function entryWithoutWaits(pending: readonly Demand[], failures: readonly RetriedFailure[]): Entry {
+  const dueMs = Math.min(...failures.map(({ untilMs }) => untilMs));
+  // The end of any Pod on one of these agents may begin or end a wait.
+  return { pending, waits: new Map(), watched: failures.map(({ agent }) => agent), dueMs };
 }
 
 /** Returns when a task stops avoiding agents, or 0 if it avoids none, as on a first try. */
@@ -183,12 +198,12 @@ function findOtherAgent(
   return undefined;
 }
 
-/** Says what a task lacks to start on the agent now, if anything. Offered room counts as free. */
+/** Says what a task lacks to start on the agent now. Offered room counts as free. */
 function lackOn(
   state: AllocationState,
   group: TaskGroup,
   id: AgentId,
-): 'room' | 'quota' | undefined {
+): 'room' | 'quota' | 'nothing' {
   const { agent, allocations = [] } = state.lastRecords().get(id)?.facts ?? {};
   if (!agent || !fitsWhenEmpty(agent, contextAlone(group, state.cluster()))) return 'room';
   const taken = allocations.filter(({ kind }) => kind !== 'offer');
@@ -198,7 +213,7 @@ function lackOn(
   const isAtLimit = [consumption, consumptionIn(consumption, poolOf(agent).name)].some(
     (use) => limitExcesses(use, group.role, subtract(group.resources, reserved)).length > 0,
   );
-  return isAtLimit ? 'quota' : undefined;
+  return isAtLimit ? 'quota' : 'nothing';
 }
 
 /** A gang has rules of its own for failures, and `perAgent` leaves a task no choice. */

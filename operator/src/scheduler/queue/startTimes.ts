@@ -12,7 +12,6 @@ interface Tools {
   readonly metrics: Pick<Metrics, 'taskAssigned' | 'taskRunning'>;
 }
 
-/** Maximum size of `#starting`. When that map is full, its oldest entry is dropped. */
 const MAX_STARTING = 50_000;
 
 /**
@@ -23,20 +22,14 @@ export class StartTimes {
   readonly #tools: Tools;
   /** The time from which each pending task could have started, by job key and Pod name. */
   readonly #waiting = new Map<string, ReadonlyMap<string, number>>();
-  /**
-   * For each Pod that was created but does not run yet, the time from which its task could have
-   * started. The keys are `namespace/name`.
-   */
+  /** The same time for each Pod that was created but does not run yet, by `namespace/name`. */
   readonly #starting = new BoundedMap<string, number>(MAX_STARTING);
 
   constructor(tools: Tools) {
     this.#tools = tools;
   }
 
-  /**
-   * Replaces the job's pending tasks. The measured wait of a task does not restart if the task was
-   * already pending.
-   */
+  /** Replaces the job's pending tasks. A task that was already pending keeps its time. */
   want(jobKey: string, wanted: readonly Pick<Demand, 'task' | 'notBeforeMs'>[]): void {
     const nowMs = this.#tools.clock.nowMs();
     const before = this.#waiting.get(jobKey);
@@ -51,20 +44,14 @@ export class StartTimes {
     return this.#waiting.get(group.jobKey)?.get(podName);
   }
 
-  /**
-   * Records that a task's Pod was created. `sinceMs` is the time from which the task could have
-   * started.
-   */
+  /** Records that the Pod of a task was created, which could have started from `sinceMs`. */
   assign({ group, podName }: PendingTask, sinceMs: number): void {
     const { clock, metrics } = this.#tools;
     metrics.taskAssigned(group.tier, Math.max(0, clock.nowMs() - sinceMs));
     this.#starting.set(`${parseJobKey(group.jobKey).namespace}/${podName}`, sinceMs);
   }
 
-  /**
-   * Call this method for every change of a Pod. When a Pod in `#starting` becomes ready, the method
-   * records how long its task has waited.
-   */
+  /** Call this for every change of a Pod. When the Pod becomes ready, its whole wait is recorded. */
   see({ kind, object }: { readonly kind: string; readonly object: Pod }): void {
     const key = `${object.metadata.namespace}/${object.metadata.name}`;
     const sinceMs = this.#starting.get(key);

@@ -20,8 +20,8 @@ export class StuckTemplates {
   constructor({ pods }: World) {
     this.#pods = pods;
     pods.track((before, after) => {
-      const isStopped = after === undefined || after.metadata.deletionTimestamp;
-      const task = before && isStopped ? liveTaskOf(before) : undefined;
+      const isDeleted = after === undefined || after.metadata.deletionTimestamp;
+      const task = before && isDeleted ? liveTaskOf(before) : undefined;
       if (!task || !task.jobKey || task.deleting || task.readySinceMs !== undefined) return;
       const template = revisionOf(task.pod) ?? task.templateHash;
       this.#stopped.set(task.jobKey, { pod: task.key, template });
@@ -34,6 +34,7 @@ export class StuckTemplates {
     const eviction = records.preempted.findLast(({ pod }) => pod === stopped?.pod);
     if (!eviction?.rule.startsWith('Reclaim')) return false;
     const pod = this.#pods.get({ namespace: parseJobKey(key).namespace, name: task.podName });
-    return stopped?.template === ((pod && revisionOf(pod)) ?? templateHash);
+    const template = (pod && revisionOf(pod)) ?? templateHash;
+    return template === stopped?.template;
   }
 }

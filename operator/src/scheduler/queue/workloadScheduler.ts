@@ -5,8 +5,8 @@
  * 1. The workload's controller calls `sync`, and `PendingQueue` stores the pending tasks.
  * 2. The allocator gives the task's role a turn. `placeTasks` chooses the task, `Matcher` chooses
  *    the agent, and the allocator charges the role.
- * 3. If no agent takes the task, that is a *miss*. The pending tasks of its group, which are called a
- *    *line*, then sleep until the cause of the miss may have ended (`Lines`).
+ * 3. If no agent takes the task, that is a *miss*. Its line then sleeps until the cause of the miss
+ *    may have ended (`Lines`).
  * 4. The launch ends when the Pod is in the cache. If the API server refuses the Pod, the task
  *    stays in the queue and is retried after a back-off.
  *
@@ -90,7 +90,6 @@ export class WorkloadScheduler implements OwnScheduler {
   readonly preemptingUpdates = new Set<string>();
   /** Knows the pools that `fallbackSeconds` closes. The groups in `waiting()` exclude them. */
   readonly poolWaits: PoolWaits;
-  /** A *backlog* is a set of equal workloads. Only its first few, the *front*, are tried. */
   readonly backlogs: Backlogs;
   readonly blocked: BlockedWorkloads;
   readonly nextInLine: NextInLine;
@@ -100,13 +99,11 @@ export class WorkloadScheduler implements OwnScheduler {
   readonly #stuck: StuckTemplates;
   /** Sends each group once, when its tasks or successors first find no place. */
   readonly misses = new Channel<TaskGroup>();
-  /** The lines that `misses` has sent. */
-  readonly #announced = new WeakSet<Line>();
+  readonly #sentAsMissed = new WeakSet<Line>();
   readonly #options: WorkloadSchedulerOptions;
   readonly #queue: PendingQueue;
   readonly #launches: Launches;
   readonly #admission: AdmissionCheck;
-  /** The keys of the workloads that are in a rollout. */
   readonly #rollingOut = new Set<string>();
 
   constructor(options: WorkloadSchedulerOptions) {
@@ -149,27 +146,21 @@ export class WorkloadScheduler implements OwnScheduler {
     options.loop.serve(this);
   }
 
-  /**
-   * Queues the current pending tasks of a workload. If the workload no longer exists, removes its
-   * tasks from the queue.
-   */
+  /** Queues the current pending tasks of a workload, or removes them if it no longer exists. */
   sync(key: string): void {
     const { workloads, starts, loop } = this.#options;
     const workload = workloads.get(key);
     this.#options.onSync?.(key);
-    const successor = workload?.successors?.[0];
-    if (successor && !this.preemptingUpdates.has(key)) this.misses.send(successor.task.group);
-    if (successor) this.preemptingUpdates.add(key);
-    else this.preemptingUpdates.delete(key);
-    if (workload?.rolloutSize?.()) this.#rollingOut.add(key);
-    else this.#rollingOut.delete(key);
-    const isRelabelled = this.userUse.sync(key);
-    const hasOtherTasks = this.#queue.set(key, workload);
-    if (hasOtherTasks) starts.want(key, workload?.pending ?? []);
-    else if (isRelabelled) this.#queue.requeue(key);
-    const isAwake = this.#queue.lines.of(key).some((line) => this.#queue.lines.awake.has(line));
-    const wasAwaited = this.blocked.set(key, workload);
-    if (wasAwaited || isAwake) loop.trigger();
+    this.#noteUpdate(key, workload);
+    const hasUserChanged = this.userUse.sync(key);
+    const haveTasksChanged = this.#queue.set(key, workload);
+    if (haveTasksChanged) starts.want(key, workload?.pending ?? []);
+    else if (hasUserChanged) this.#queue.requeue(key);
+    const hasAwakeLine = this.#queue.lines
+      .of(key)
+      .some((line) => this.#queue.lines.awake.has(line));
+    const didOthersWaitForIt = this.blocked.set(key, workload);
+    if (didOthersWaitForIt || hasAwakeLine) loop.trigger();
   }
 
   /**
@@ -210,26 +201,18 @@ export class WorkloadScheduler implements OwnScheduler {
       .some((line) => line.group === group && !line.hasMissed && lines.awake.has(line));
   }
 
-  /**
-   * Returns the time at which the workload's instances became pending, as of its last `sync`.
-   * Returns undefined if no instance is pending.
-   */
+  /** Returns since when the workload has had pending instances, as of its last `sync`. */
   pendingSinceMs(key: string): number | undefined {
     return this.#queue.get(key)?.pending[0]?.task.sinceMs;
   }
 
-  /**
-   * Maps the number of each pending instance to the earliest time at which it could have started.
-   */
+  /** Maps the number of each pending instance to the earliest time at which it could have started. */
   queuedSince(key: string): ReadonlyMap<number, number | undefined> {
     const { pending = [] } = this.#queue.get(key) ?? {};
     return new Map(pending.map(({ task }) => [task.instance, this.#options.starts.sinceOf(task)]));
   }
 
-  /**
-   * Returns the workload's position in its role's queue, starting at 1. Returns undefined if none
-   * of its tasks may start now.
-   */
+  /** Returns the workload's position in its role's queue, from 1; undefined if no task may start now. */
   positionOf(key: string): number | undefined {
     return this.#queue.positions.of(key);
   }
@@ -349,8 +332,8 @@ export class WorkloadScheduler implements OwnScheduler {
       this.lastStarts.note(nextTurnOf(task, jobShares), clock.nowMs());
     for (const [demand, placement] of placed) this.#launch(round, demand, placement);
     for (const hold of unusable) onUnusable?.(hold);
-    for (const line of toTry.filter((each) => each.hasMissed && !this.#announced.has(each))) {
-      this.#announced.add(line);
+    for (const line of toTry.filter((each) => each.hasMissed && !this.#sentAsMissed.has(each))) {
+      this.#sentAsMissed.add(line);
       this.misses.send(line.group);
     }
     return isComplete;
@@ -379,6 +362,15 @@ export class WorkloadScheduler implements OwnScheduler {
     });
   };
 
+  #noteUpdate(key: string, workload: Workload | undefined): void {
+    const successor = workload?.successors?.[0];
+    if (successor && !this.preemptingUpdates.has(key)) this.misses.send(successor.task.group);
+    if (successor) this.preemptingUpdates.add(key);
+    else this.preemptingUpdates.delete(key);
+    if (workload?.rolloutSize?.()) this.#rollingOut.add(key);
+    else this.#rollingOut.delete(key);
+  }
+
   #precedence(rooms?: Round['rooms']) {
     const { precedence } = this.#options;
     return precedence && new Precedence(precedence, this.comingReclaims, rooms);
@@ -400,13 +392,14 @@ export class WorkloadScheduler implements OwnScheduler {
   #launch(round: Round, demand: Demand, placement: Placement): void {
     const { task } = demand;
     const { world, loop } = this.#options;
+    // A wait for a pool (`PoolWaits`) is temporary, so its constraint must not get into the Pod.
     const group = withoutPoolWait(task.group);
-    const forAllPools = group === task.group ? demand : { ...demand, task: { ...task, group } };
-    const built = (this.#queue.get(task.group.jobKey) as Workload).buildPod(forAllPools);
+    const withoutWait = group === task.group ? demand : { ...demand, task: { ...task, group } };
+    const built = (this.#queue.get(task.group.jobKey) as Workload).buildPod(withoutWait);
     const pod = pinPlaced({ world, allocation: loop.state }, built, placement);
     round.launch(this.#launches.begin(task, placement.agent, pod), placement, (result) => {
-      if (result.kind === 'created') this.#noteStarted(taskKey(task), task.group);
-      if (result.kind === 'failed') this.#noteFailure(taskKey(task), result.failure);
+      if (result.kind === 'created') this.#noteStarted(task);
+      if (result.kind === 'failed') this.#noteFailure(task, result.failure);
       // The launch has failed, or its Pod is gone already. So the task is tried again, and so are the
       // tasks that its Pod may have kept waiting.
       const { lines } = this.#queue;
@@ -415,11 +408,11 @@ export class WorkloadScheduler implements OwnScheduler {
     });
   }
 
-  #noteFailure(task: string, failure: LaunchFailure): void {
-    this.#launches.end(task);
-    const [key = '', podName] = task.split('#');
+  #noteFailure(task: PendingTask, failure: LaunchFailure): void {
+    this.#launches.end(taskKey(task));
+    const key = task.group.jobKey;
     const workload = this.#queue.get(key);
-    const demand = workload?.pending.find((entry) => entry.task.podName === podName);
+    const demand = workload?.pending.find((entry) => entry.task.podName === task.podName);
     if (workload === undefined || demand === undefined) return;
     if (failure.isForNode === true) this.#launches.noteNodeNameRefusal(namespaceOf(key));
     const { reason } = this.#queue.reject(demand, failure);
@@ -438,23 +431,22 @@ export class WorkloadScheduler implements OwnScheduler {
    */
   #checkPlaced(task: PendingTask): boolean {
     const hasPod = isLaunched(this.#options.world, task);
-    if (hasPod) this.#noteStarted(taskKey(task), task.group);
+    if (hasPod) this.#noteStarted(task);
     return hasPod || this.#launches.inFlight.has(taskKey(task));
   }
 
-  /**
-   * Records that a task has its Pod. If the API server had refused that Pod before, the workload's
-   * other tasks are retried immediately.
-   */
-  #noteStarted(task: string, { jobKey, role }: TaskGroup): void {
-    this.#launches.succeed(task);
-    if (!this.#queue.rejections.endWith(task)) return;
+  /** Records that a task has its Pod. If that Pod was refused before, the other tasks are retried at once. */
+  #noteStarted(task: PendingTask): void {
+    const { jobKey, role } = task.group;
+    const id = taskKey(task);
+    this.#launches.succeed(id);
+    const wasRefused = this.#queue.rejections.endWith(id);
+    if (!wasRefused) return;
     this.#queue.lines.wake(this.#queue.lines.of(jobKey));
     this.nudge(role);
     this.#queue.get(jobKey)?.requestReport();
   }
 }
 
-/** True if room is reserved for the role or for an ancestor. */
 const mayUseReservations = ({ loop }: WorkloadSchedulerOptions, role: string): boolean =>
   pathAndAncestors(role).some((path) => loop.state.lastTotals().reserved.has(path));

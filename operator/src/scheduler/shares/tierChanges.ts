@@ -14,10 +14,7 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import type { WorkloadSources } from '../records/preemptionRecords.ts';
 import type { Workloads } from '../workload.ts';
 
-/**
- * A job has changed its tier to `tier`. `sample` is one of its tasks in a role that started in
- * another tier.
- */
+/** A job has changed its tier to `tier`. `sample` is one of its tasks that started in another tier. */
 interface Change {
   readonly sample: TaskView;
   readonly tier: Tier;
@@ -37,10 +34,7 @@ class TierChanges {
   readonly #world: World;
   readonly #workloads: Workloads;
   readonly #changes = new Map<string, Change>();
-  /**
-   * The tasks that were granted `production`. The running sums of use still count them in their
-   * former tier.
-   */
+  /** The tasks that were granted `production`. The running sums still count them in their former tier. */
   #raised: Charge[] = [];
   /** Increases when an answer of `grants` no longer holds. */
   version = 0;

@@ -1,15 +1,14 @@
 /**
- * A *burst* is a limited time in which a workload may exceed its role's fair share. The workload
- * first accumulates room (phase `Gathering`), and then runs. Afterwards its *branch*, the role with
- * its sub-roles, must pause before it gets another burst. This file computes that pause:
+ * A burst first accumulates room (phase `Gathering`), and then runs. Afterwards its *branch*, the
+ * role with its sub-roles, must pause before it gets another burst. This file computes that pause:
  *
  * - Accumulated room is idle, so the branch pauses three times as long as it has accumulated. That
  *   pause begins with the run, and begins again if the run is too long or loses its room.
  * - A burst has a *usual length*, which a declared run time can extend. The time that it runs
  *   beyond the usual length is added to the pause.
  *
- * Example: a gang accumulates for 10 minutes, its usual length is 2 hours, and it declares 24. If
- * it ends within the 2 hours, the declaration costs nothing. If it runs for 5, it pauses 3.5 hours.
+ * Example: a gang accumulates for 10 minutes, and its usual length is 2 hours. It declares 24 hours,
+ * and runs for 5. The pause is 3 × 10 minutes, plus the 3 hours beyond the usual length.
  */
 
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
@@ -80,12 +79,12 @@ export function withBurst(history: BurstHistory, burst: Burst, facts: StepFacts)
 function usualEndOf(history: BurstHistory, burst: Burst, facts: StepFacts): number {
   const { last } = history;
   const untilMs = parseTime(burst.until);
-  const isKnown = last?.phase === 'Running' && last.since === burst.since;
-  if (isKnown) return Math.min(history.usualEndMs, untilMs);
-  // The run has just begun, or this leader is new. `until` is the usual end, unless a declared run
-  // time has extended it.
+  const isSameRun = last?.phase === 'Running' && last.since === burst.since;
+  if (isSameRun) return Math.min(history.usualEndMs, untilMs);
+  // The run has just begun, or this leader is new.
   const computedMs = parseTime(burst.since) + facts.lengthMs(history.gatheredMs);
-  return computedMs < facts.declaredEndMs ? Math.min(computedMs, untilMs) : untilMs;
+  const isExtendedByDeclaration = facts.declaredEndMs > computedMs;
+  return isExtendedByDeclaration ? Math.min(computedMs, untilMs) : untilMs;
 }
 
 export const describePause = ({ hasRun, pausedUntilMs }: BurstHistory, path: string): string =>

@@ -18,12 +18,15 @@ const RECLAIMERS_PER_ROLE = 4;
  */
 export function gatherOutlook({ clock, workloads, shares }: PlanTools, pass: Pass): Outlook {
   const nowMs = clock.nowMs();
-  const mayReclaim = ({ tasks: [{ group, sinceMs }], tasks, stopsNothing }: Contender) =>
+  const hasWaitedLong = ({ group, sinceMs }: Contender['tasks'][0]) =>
+    nowMs - sinceMs >= ACCUMULATE_AFTER_MS ||
+    workloads.get(group.jobKey)?.framework?.mayHaveWaitedBefore(sinceMs);
+  const noTaskStays = () => false;
+  const mayReclaim = ({ tasks, stopsNothing }: Contender) =>
     !stopsNothing &&
-    needsReclaim(group) &&
-    (nowMs - sinceMs >= ACCUMULATE_AFTER_MS ||
-      workloads.get(group.jobKey)?.framework?.mayHaveWaitedBefore(sinceMs)) &&
-    shares.runnable(group, tasks.length, () => false) > 0;
+    needsReclaim(tasks[0].group) &&
+    hasWaitedLong(tasks[0]) &&
+    shares.runnable(tasks[0].group, tasks.length, noTaskStays) > 0;
   const groups = lazy(() => {
     const waiting = pass.contenders().filter(mayReclaim);
     const byRole = Map.groupBy(waiting, ({ tasks }) => tasks[0].group.role).values();

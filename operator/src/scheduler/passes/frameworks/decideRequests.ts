@@ -25,10 +25,7 @@ const accountsOf = (books: ShareBooks, path: string, pool: string) => [
   { roles: rolesIn(books.roles, pool), held: books.in(pool).heldBy(path) },
 ];
 
-/**
- * Checks the task group's role and the ancestors of that role. Returns those with enough unused
- * guarantee for one more task of the group in the pool.
- */
+/** Returns the group's role and its ancestors, if their unused guarantee covers one more of its tasks. */
 export const guarantorsOf = (
   books: ShareBooks,
   group: TaskGroup,
@@ -41,8 +38,7 @@ export const guarantorsOf = (
     }),
   );
 
-/** Maximum number of agents that are examined for one waiting task. */
-const MAX_AGENTS = 64;
+const MAX_AGENTS_EXAMINED = 64;
 
 /**
  * Returns the inverse offers for one waiting task. An inverse offer is Mesos's request to give
@@ -78,10 +74,11 @@ function requestsIn(
   const askedFromMs = ({ role }: Pick<TaskView, 'role'>): number => {
     const commonAncestor = pathAndAncestors(role).find((path) => isWithin(group.role, path));
     const { reclaim, afterMs, minRunMs } = sharingAt(books.roles, commonAncestor);
+    // A guarantee gives no claim against the roles below it.
     const isOwed = reclaim !== 'Never' && guarantors.some((path) => !isWithin(role, path));
     return isOwed ? sinceMs + afterMs + minRunMs : Number.POSITIVE_INFINITY;
   };
-  const isAsked = (task: TaskView): boolean =>
+  const mayBeAsked = (task: TaskView): boolean =>
     task.framework !== JOBS_FRAMEWORK && task.tier === 'production' && askedFromMs(task) <= nowMs;
   /** True if the role and its parents keep their guarantees. The task is already removed. */
   const keepsGuarantees = ({ role }: TaskView): boolean =>
@@ -100,10 +97,10 @@ function requestsIn(
   let examined = 0;
   for (const agent of forecast.agentsFor(group)) {
     if (poolOf(agent).name !== pool) continue;
-    if (!mayHaveAskedTasks(agent.id) || !forecast.tasksOn(agent.id).some(isAsked)) continue;
+    if (!mayHaveAskedTasks(agent.id) || !forecast.tasksOn(agent.id).some(mayBeAsked)) continue;
     examined += 1;
-    if (examined > MAX_AGENTS) break;
-    const tasks = blockingTasks(forecast, group, agent, { isAsked, keepsGuarantees });
+    if (examined > MAX_AGENTS_EXAMINED) break;
+    const tasks = blockingTasks(forecast, group, agent, { mayBeAsked, keepsGuarantees });
     if (tasks === undefined) continue;
     return Array.from(
       Map.groupBy(tasks, (task) => task.framework),
@@ -129,11 +126,11 @@ function blockingTasks(
   forecast: Forecast,
   group: TaskGroup,
   agent: AllocatorAgent,
-  rules: Record<'isAsked' | 'keepsGuarantees', (task: TaskView) => boolean>,
+  rules: Record<'mayBeAsked' | 'keepsGuarantees', (task: TaskView) => boolean>,
 ): readonly TaskView[] | undefined {
   const gone: TaskView[] = [];
   const hasRoom = () => obstacleOn(forecast, group, agent) === undefined;
-  for (const task of forecast.tasksOn(agent.id).filter(rules.isAsked)) {
+  for (const task of forecast.tasksOn(agent.id).filter(rules.mayBeAsked)) {
     if (hasRoom()) break;
     forecast.toggle(task);
     if (rules.keepsGuarantees(task)) gone.push(task);

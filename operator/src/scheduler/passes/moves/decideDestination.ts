@@ -1,6 +1,5 @@
 /**
- * A *move* replaces a running task on another agent, to make room for a waiting one.
- * `decideDestination` chooses that agent. The replacement either starts first, as an extra instance
+ * Chooses the agent to which a task moves. Its replacement either starts first, as an extra instance
  * (`StartFirst`), or after the task has stopped (`OneByOne`, `StopFirst`).
  */
 
@@ -70,29 +69,12 @@ export function decideDestination(
   { earlier, later, isInTheWayOn }: OtherMovers,
 ): AllocatorAgent | MoveHindrance {
   const { task, group } = mover;
-  const from = forecast.agents.get(task.agent);
-  const key = group.gang?.topologyKey;
-  const lendsEnough = (agent: AllocatorAgent): boolean => {
-    const arriving = earlier.flatMap((move) => (move.to === agent ? move.task : []));
-    const borrowers = [task, ...arriving, ...forecast.index.stockOn(agent.id).tasks];
-    return fits(sumOf(borrowers.map(({ revocable }) => revocable)), agent.revocable);
-  };
-  const isCandidate = (agent: AllocatorAgent): boolean =>
-    !closed.has(agent.id) &&
-    // A task that works is not moved to where it may fail.
-    agent.deviceFaults === undefined &&
-    blameOn(forecast.contextOf(group), agent.id) === 0 &&
-    poolOf(agent).name === poolOf(from).name &&
-    (key === undefined || agent.attributes[key] === from?.attributes[key]) &&
-    fits(group.resources, forecast.hostFor(agent, group).resources) &&
-    (isEmpty(task.revocable) || lendsEnough(agent));
   const agents = forecast.agentsFor(group);
-  const moved = earlier.filter((move) => move.task.jobUid === task.jobUid);
+  const movedPeers = earlier.filter((move) => move.task.jobUid === task.jobUid);
   const staying = forecast.stayingOf(group.jobUid).map(({ agent }) => agent);
-  const agentsOfPeers = new Set([...staying, ...moved.map(({ to }) => to.id)]);
-  const wasSpread = [...staying, ...moved.map((move) => move.task.agent)].some(
-    (id) => id !== task.agent,
-  );
+  const agentsOfPeers = new Set([...staying, ...movedPeers.map(({ to }) => to.id)]);
+  const formerAgentsOfPeers = [...staying, ...movedPeers.map((move) => move.task.agent)];
+  const hadSeveralAgents = formerAgentsOfPeers.some((id) => id !== task.agent);
   const wouldHaveWholeService = ({ id }: AllocatorAgent) =>
     group.spread === true && agentsOfPeers.size === 1 && agentsOfPeers.has(id);
   // The first difference decides, and less is better: the Pod's preferences, unused devices,
@@ -106,13 +88,14 @@ export function decideDestination(
     leftOver(forecast.hostFor(agent, group), group),
   ];
   forecast.visits += agents.length;
-  const ranked = sortAgents(agents.filter(isCandidate), rankOf);
-  let closest: MoveHindrance = { kind: 'noPlace', detail: task.key };
+  const candidates = candidatesAmong(agents, forecast, mover, { closed, earlier });
+  const ranked = sortAgents(candidates, rankOf);
+  let whyNot: MoveHindrance = { kind: 'noPlace', detail: task.key };
   let best: AllocatorAgent | undefined;
   for (const agent of ranked) {
     const hindrance: MoveHindrance | undefined =
       hindranceOn(forecast, mover, agent, later) ??
-      (wasSpread && wouldHaveWholeService(agent)
+      (hadSeveralAgents && wouldHaveWholeService(agent)
         ? { kind: 'oneAgent', detail: task.key }
         : undefined);
     if (hindrance === undefined && !isInTheWayOn(agent)) {
@@ -120,10 +103,36 @@ export function decideDestination(
       break;
     }
     // Report the first hindrance that says more than `noPlace`.
-    if (hindrance && closest.kind === 'noPlace') closest = hindrance;
+    if (hindrance && whyNot.kind === 'noPlace') whyNot = hindrance;
   }
   forecast.forget(group);
-  return best ?? closest;
+  return best ?? whyNot;
+}
+
+/** Returns the healthy agents in the task's pool and topology domain that have enough free resources. */
+function candidatesAmong(
+  agents: readonly AllocatorAgent[],
+  forecast: Forecast,
+  { task, group }: Mover,
+  { closed, earlier }: Pick<OtherMovers, 'earlier'> & { readonly closed: ReadonlySet<AgentId> },
+): AllocatorAgent[] {
+  const from = forecast.agents.get(task.agent);
+  const domainKey = group.gang?.topologyKey;
+  const lendsEnough = (agent: AllocatorAgent): boolean => {
+    const arriving = earlier.flatMap((move) => (move.to === agent ? move.task : []));
+    const borrowers = [task, ...arriving, ...forecast.index.stockOn(agent.id).tasks];
+    return fits(sumOf(borrowers.map(({ revocable }) => revocable)), agent.revocable);
+  };
+  return agents.filter(
+    (agent) =>
+      !closed.has(agent.id) &&
+      agent.deviceFaults === undefined &&
+      blameOn(forecast.contextOf(group), agent.id) === 0 &&
+      poolOf(agent).name === poolOf(from).name &&
+      (domainKey === undefined || agent.attributes[domainKey] === from?.attributes[domainKey]) &&
+      fits(group.resources, forecast.hostFor(agent, group).resources) &&
+      (isEmpty(task.revocable) || lendsEnough(agent)),
+  );
 }
 
 /**
@@ -144,6 +153,7 @@ function hindranceOn(
     order === 'OneByOne' && other.task.jobUid === task.jobUid ? other.task : [],
   );
   const running = [...forecast.leavingFrom(agent.id), ...siblings, ...(startsFirst ? [task] : [])];
+  // Put these tasks back into the forecast for the second test.
   for (const other of running) forecast.toggle(other);
   const obstacle = afterAllMoves ?? obstacleOn(forecast, group, agent);
   for (const _other of running) forecast.undo();

@@ -19,9 +19,8 @@ export interface MovePause {
 }
 
 /**
- * Mezzo may move running tasks to other agents, to make room for a waiting workload. This function
- * limits how often that is tried, given the waiting workload's records. After an abandoned move,
- * nothing moves for a minute, in which the workload may preempt instead. After three abandoned
+ * Limits how often moves are tried for one waiting workload, given its records. After an abandoned
+ * move, nothing moves for a minute, in which the workload may preempt instead. After three abandoned
  * moves within an hour, nothing moves until the first of them is an hour old.
  */
 export function decideMovePause(records: readonly Preemption[], nowMs: number): MovePause {
