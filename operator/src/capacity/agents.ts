@@ -52,10 +52,7 @@ export interface AgentInput {
   readonly nowMs: number;
 }
 
-/**
- * Maximum age of a revocable estimate. Older estimates are ignored, because only CPU known to be
- * idle may be lent.
- */
+/** An older estimate is ignored, because only CPU that is known to be idle may be lent. */
 export const REVOCABLE_MAX_AGE_MS = 120_000;
 
 /** Not-ready reasons for a node agent that sends no heartbeats or no usage reports. */
@@ -125,7 +122,8 @@ function idlePausedDevices(usable: Resources, { node, ledger }: AgentInput): Res
 /**
  * Splits a node's reservations into those in effect and the suspended ones, which use no quota.
  * - A reservation is suspended when its node closes, so that its tasks can start on other nodes.
- *   After the node has reopened, it returns to effect as far as its role has quota (`returned`).
+ *   After the node has reopened, it stays suspended, except for the part for which its role has
+ *   quota again (`returned`). That part is listed as in effect too.
  * - A persistent volume is suspended while its node is not ready, or while a lost task has it alone.
  */
 function splitReservations(
@@ -143,25 +141,31 @@ function splitReservations(
   if (suspended.length === 0) return { total, reservations };
   const here = ledger.tasks.filter((task) => task.agent === node.metadata.name);
   const tasks = inChargeOrder(here).map(taskAllocation);
-  const keepingRoom = reservations.filter((each) => !each.volume || !suspended.includes(each));
-  const idle = idleIn(keepingRoom, tasks);
+  const allButSuspendedVolumes = reservations.filter(
+    (each) => !each.volume || !suspended.includes(each),
+  );
+  const idle = idleIn(allButSuspendedVolumes, tasks);
   const inEffect = reservations.flatMap((each) => {
     if (!suspended.includes(each)) return each;
     // What tasks already use returns as soon as the node opens. Only the next cycle decides about
     // the rest, and a pass may run before that cycle.
     const used = isClosed || each.volume ? NO_RESOURCES : subtract(each.resources, idle(each));
-    const part = min(each.resources, max(used, returned?.get(each.reservationId) ?? NO_RESOURCES));
+    const withQuota = returned?.get(each.reservationId) ?? NO_RESOURCES;
+    const part = min(each.resources, max(used, withQuota));
     return isEmpty(part) ? [] : { ...each, resources: part };
   });
   const split = { total, reservations: inEffect, suspendedReservations: suspended };
-  if (isClosed && !isTolerable(nodeFault(node, agent))) return split;
-  // Some tasks can start on the node, so the idle room of suspended reservations is taken out of
-  // its total. Otherwise other roles would fill that room.
+  const isClosedToAll = isClosed && !isTolerable(nodeFault(node, agent));
+  if (isClosedToAll) return split;
+  // Take the idle room of suspended reservations out of the total, or other roles would fill it.
   const idleInEffect = idleIn(inEffect, tasks);
   const withheld = suspended
     .filter(({ volume }) => volume === undefined)
     .map((each) => ({ ...each, resources: subtract(idle(each), idleInEffect(each)) }));
-  const totalWithheld = subtract(sumOf(keepingRoom.map(idle)), sumOf(inEffect.map(idleInEffect)));
+  const totalWithheld = subtract(
+    sumOf(allButSuspendedVolumes.map(idle)),
+    sumOf(inEffect.map(idleInEffect)),
+  );
   return { ...split, withheld, total: subtract(total, totalWithheld) };
 }
 
@@ -175,7 +179,6 @@ export function idleIn(reservations: readonly AgentReservation[], taken: readonl
   return idleOf;
 }
 
-/** True if the node's Ready condition is True. */
 export const isNodeReady = (node: Node): boolean => readinessOf(node)?.status === 'True';
 
 const readinessOf = ({ status }: Node) => status?.conditions?.find(({ type }) => type === 'Ready');
@@ -309,9 +312,8 @@ export function revocableTarget(
   const policy = agent?.spec?.overcommit;
   const observedMs = timeOf(estimate?.observedAt);
   const isStale = observedMs === undefined || !isRecent(observedMs, nowMs);
-  if (estimate === undefined || policy?.enabled === false || isStale) {
+  if (estimate === undefined || policy?.enabled === false || isStale)
     return { cpuMillis: 0, memoryBytes: 0 };
-  }
   return {
     cpuMillis: Math.min(estimate.cpuMillis, lendingCap(node, agent)),
     memoryBytes: policy?.revocableMemory === true ? estimate.memoryBytes : 0,

@@ -12,6 +12,8 @@ import { waitingErrorOf } from '../tasks/waitingError.ts';
 export const MEMORY_MS = 3_600_000;
 /** The members of a gang crash within this time after the first one. */
 const AFTERMATH_MS = 60_000;
+/** Kubernetes rounds timestamps down to seconds, so the real time may be this much later. */
+const ROUNDING_MS = 1_000;
 const MAX_WORKLOADS = 10_000;
 const MAX_AGENTS = 10_000;
 const MAX_FAILURES = 64;
@@ -31,11 +33,8 @@ const FAILURES: ReadonlySet<EndCause | undefined> = new Set<EndCause>([
 interface Failure extends Omit<RetriedFailure, 'isAvoided'> {
   readonly podUid: string | undefined;
   readonly ownerUid: string | undefined;
-  /**
-   * False if another task of the workload failed shortly before, while this one ran. This failure
-   * may then be only a consequence, as in a gang.
-   */
-  readonly isFirst: boolean;
+  /** False if another task of the workload failed shortly before, while this one ran, as in a gang. */
+  readonly isRootCause: boolean;
   /** True if the failure uses up one of a limited number of retries. */
   readonly isRetried: boolean;
   /** True if the same job has had another retried failure on the agent, within an hour of this one. */
@@ -80,8 +79,11 @@ export class FailureBook {
     this.#clock = clock;
     pods.track((before, after) => {
       const pod = after ?? before;
-      const outcome = pod?.spec.nodeName ? outcomeOf(pod, after === undefined) : undefined;
-      if (!pod || !outcome || (before && outcomeOf(before) === outcome)) return;
+      if (!pod?.spec.nodeName) return;
+      const isGone = after === undefined;
+      const outcome = outcomeOf(pod, isGone);
+      const isNewOutcome = outcome && (!before || outcomeOf(before) !== outcome);
+      if (!isNewOutcome) return;
       const task = chargedTaskOf(pod);
       if (task === undefined) return;
       // A Pod that is new to the cache may have ended long ago.
@@ -93,12 +95,12 @@ export class FailureBook {
     });
   }
 
-  /** Counts a workload's failures by agent. A failure that is not `isFirst` counts half. */
+  /** Counts a workload's failures by agent. A failure that is not `isRootCause` counts half. */
   readonly of = (jobUid: string): ReadonlyMap<string, number> => {
     if (!this.#byJob.has(jobUid)) return NONE;
     const counts = new Map<string, number>();
-    for (const { agent, isFirst } of this.#recent(jobUid))
-      counts.set(agent, (counts.get(agent) ?? 0) + (isFirst ? 1 : 0.5));
+    for (const { agent, isRootCause } of this.#recent(jobUid))
+      counts.set(agent, (counts.get(agent) ?? 0) + (isRootCause ? 1 : 0.5));
     return counts;
   };
 
@@ -106,13 +108,13 @@ export class FailureBook {
   readonly retriedOf = (jobUid: string): readonly RetriedFailure[] => {
     const retried = this.#recent(jobUid).filter((failure) => failure.isRetried);
     const guests = retried.length === 0 ? [] : this.#pods.byIndex('podSet', jobUid);
-    const waiting = guests.find(
+    const waitingPod = guests.find(
       ({ spec, metadata }) => !spec.nodeName && !metadata.deletionTimestamp,
     );
     const succeeded = guests.filter((pod) => pod.status?.phase === 'Succeeded');
     // A Job that is created again has the same PodSet, but not the failures of the former Job.
     return retried
-      .filter(({ ownerUid }) => !waiting || ownerUid === controllerOf(waiting)?.uid)
+      .filter(({ ownerUid }) => !waitingPod || ownerUid === controllerOf(waitingPod)?.uid)
       .filter((failure) => !isOvercome(failure, succeeded))
       .map((failure) => ({
         ...failure,
@@ -158,11 +160,10 @@ export class FailureBook {
     const known = this.#byJob.get(jobUid) ?? [];
     const podUid = pod.metadata.uid;
     if (known.some((other) => other.podUid === podUid)) return;
-    // A creation time is rounded down to seconds.
-    const fromMs = Math.max(createdAtMs + 1000, atMs - AFTERMATH_MS);
-    const isFirst = !known.some((other) => other.atMs >= fromMs && other.atMs <= atMs);
+    const fromMs = Math.max(createdAtMs + ROUNDING_MS, atMs - AFTERMATH_MS);
+    const isRootCause = !known.some((other) => other.atMs >= fromMs && other.atMs <= atMs);
     const ownerUid = controllerOf(pod)?.uid;
-    const added = { podUid, ownerUid, instance, agent, atMs, untilMs, isFirst };
+    const added = { podUid, ownerUid, instance, agent, atMs, untilMs, isRootCause };
     const isRepetition = (other: Failure): boolean =>
       other.agent === agent &&
       other.ownerUid === ownerUid &&
@@ -175,8 +176,10 @@ export class FailureBook {
     ].sort(byTime);
     // A full list drops an expired or consequent failure, or else the oldest. So the many members of
     // a gang do not displace the one that failed first.
-    const expendableAt = all.findIndex((failure) => !failure.isFirst || failure.untilMs <= atMs);
-    if (all.length > MAX_FAILURES) all.splice(Math.max(0, expendableAt), 1);
+    const expendableAt = all.findIndex(
+      (failure) => !failure.isRootCause || failure.untilMs <= atMs,
+    );
+    if (all.length > MAX_FAILURES) all.splice(expendableAt < 0 ? 0 : expendableAt, 1);
     this.#byJob.set(jobUid, all);
   }
 }
@@ -193,8 +196,7 @@ const isRetried = ({ pod, jobKey = '' }: TaskView): boolean =>
  * Job has no retries left.
  */
 function isOvercome({ instance, agent, atMs }: Failure, succeeded: readonly Pod[]): boolean {
-  // The time of an admission is rounded down to seconds.
-  const later = succeeded.filter(({ guest }) => (guest?.admittedAtMs ?? 0) + 1000 > atMs);
+  const later = succeeded.filter(({ guest }) => (guest?.admittedAtMs ?? 0) + ROUNDING_MS > atMs);
   return (
     later.some(({ guest }) => guest?.instance === instance) &&
     later.some(({ spec }) => spec.nodeName === agent)

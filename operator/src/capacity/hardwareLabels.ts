@@ -4,6 +4,8 @@ import type { HardwareInventory } from '../../../common/schema/crd/hardwareInven
 
 type Hardware = z.infer<typeof HardwareInventory>;
 type Labels = { readonly [name: string]: string };
+/** A feature that is false or undefined gets no label. */
+type Features = { readonly [name: string]: string | boolean | undefined };
 
 /**
  * Label prefix of node-feature-discovery. Mezzo uses the same label names, so a constraint works
@@ -35,8 +37,7 @@ const FLAGS_WITHOUT_LABEL: ReadonlySet<string> = new Set(['constant_tsc', 'pdpe1
 const NO_LABELS: Labels = {};
 
 /**
- * Returns a node's hardware features as labels. The label names are the same as in
- * node-feature-discovery.
+ * Returns a node's hardware features as labels.
  * Source: https://kubernetes-sigs.github.io/node-feature-discovery/stable/usage/features.html
  */
 export const hardwareLabels = (hardware: Hardware | undefined): Labels =>
@@ -45,7 +46,7 @@ export const hardwareLabels = (hardware: Hardware | undefined): Labels =>
 const labelsOf = memoize((hardware: Hardware): Labels => {
   const { cpu, memory, numaNodes = [], pciDevices = [], disks = [], kernel } = hardware;
   const [, major, minor, revision] = /^(\d+)\.(\d+)(?:\.(\d+))?/.exec(kernel?.release ?? '') ?? [];
-  const features: { readonly [name: string]: string | boolean | undefined } = {
+  const features: Features = {
     ...cpuFeatures(cpu),
     'memory-numa': numaNodes.length > 1,
     'memory-swap': (memory?.swapBytes ?? 0) > 0,
@@ -71,9 +72,7 @@ const labelsOf = memoize((hardware: Hardware): Labels => {
   );
 });
 
-function cpuFeatures(cpu: Hardware['cpu']): {
-  readonly [name: string]: string | boolean | undefined;
-} {
+function cpuFeatures(cpu: Hardware['cpu']): Features {
   if (cpu === undefined) return {};
   const isArm = cpu.flags.includes('asimd');
   const named = (flag: string): string =>

@@ -1,6 +1,6 @@
 /**
- * Derives the ledger of *promises*: quota that is reserved for tasks that have yet to start. New
- * work, and a new promise, must fit beside what is used and what is promised. Nothing of it is stored.
+ * Derives the ledger of promises. New work, and a new promise, must fit beside what is used and what is
+ * promised. Nothing of it is stored.
  *
  * | kind       | promised to                                                                     |
  * |------------|---------------------------------------------------------------------------------|
@@ -94,7 +94,22 @@ interface Cluster {
 
 /** Returns the entries of all promises. It reads the tasks only of agents with reservations. */
 export function quotaLedgerOf(cluster: Cluster, promises: Promises): QuotaLedger {
-  const { starts, rollbacks } = promises;
+  const { rollbacks } = promises;
+  const ofInstances = instanceEntriesOf(cluster, promises.starts);
+  const byJob = Map.groupBy(rollbacks.length === 0 ? [] : ofInstances, ({ jobKey }) => jobKey);
+  const ofRollbacks = rollbacks.flatMap((quota) => {
+    const launches = promises.launches
+      .filter(({ jobKey }) => jobKey === quota.jobKey)
+      .map((task) => chargeOn(cluster.factsOf(task.agent)?.agent, task));
+    const alreadyCountedIn = (limit: Limit) =>
+      add(promisedIn(byJob.get(quota.jobKey) ?? [], limit), totalChargeOf(launches, limit));
+    return rollbackEntriesOf(cluster.roles, quota, alreadyCountedIn);
+  });
+  return ofInstances.concat(ofRollbacks.filter(({ promised }) => !isEmpty(promised)));
+}
+
+/** Returns the entries of holds and starts. A second promise to an instance has only what exceeds the first. */
+function instanceEntriesOf(cluster: Cluster, starts: readonly PromisedStart[]): QuotaLedger {
   // Only the instances of these jobs can have more than one promise.
   const mayRepeat = new Set([
     ...cluster.holds.filter(({ isAssumed }) => isAssumed).map(({ heldFor }) => heldFor),
@@ -120,16 +135,7 @@ export function quotaLedgerOf(cluster: Cluster, promises: Promises): QuotaLedger
     const room = { ...start, ...EMPTY_HOLD, heldFor: start.jobKey };
     enter(entriesOf(cluster, { kind: 'start', jobKey: start.jobKey, rank: start }, room, start));
   }
-  const byJob = Map.groupBy(rollbacks.length === 0 ? [] : entries, ({ jobKey }) => jobKey);
-  const ofRollbacks = rollbacks.flatMap((quota) => {
-    const launches = promises.launches
-      .filter(({ jobKey }) => jobKey === quota.jobKey)
-      .map((task) => chargeOn(cluster.factsOf(task.agent)?.agent, task));
-    return rollbackEntriesOf(cluster.roles, quota, (limit) =>
-      add(promisedIn(byJob.get(quota.jobKey) ?? [], limit), totalChargeOf(launches, limit)),
-    );
-  });
-  return entries.concat(ofRollbacks.filter(({ promised }) => !isEmpty(promised)));
+  return entries;
 }
 
 const entryCacheFor = memoize(
@@ -189,13 +195,17 @@ function entriesOf(
   const ownAt = holds.findIndex(
     (each) => each.heldFor === room.heldFor && each.holder?.instance === instance.instance,
   );
-  const earlier = ownAt < 0 ? holds : holds.slice(0, ownAt);
-  const ending = [...replaces, ...earlier.flatMap(({ holder }) => holder?.replaces ?? [])];
-  const heldNow = chargeFor(room, () => [...tasks, ...earlier.map((each) => asTask(each, each))]);
+  const earlierHolds = ownAt < 0 ? holds : holds.slice(0, ownAt);
+  const ending = [...replaces, ...earlierHolds.flatMap(({ holder }) => holder?.replaces ?? [])];
+  // Now, all tasks run, and the earlier holds have only the room that they keep so far.
+  const heldNow = chargeFor(room, () => [
+    ...tasks,
+    ...earlierHolds.map((each) => asTask(each, each)),
+  ]);
   // At the start, the replaced tasks have ended, and the earlier holds have their full sizes.
   const atStart = chargeFor(instance, () => [
     ...ending.reduce(without, tasks),
-    ...earlier.map((each) => asTask(each, each.holder ?? each)),
+    ...earlierHolds.map((each) => asTask(each, each.holder ?? each)),
   ]);
   const replaced = replaces.map((task) => chargeOn(factsOf(task.agent)?.agent, task));
   const shared = {

@@ -1,5 +1,5 @@
 // Joins the Role and Quota objects by path into the table of roles that all decisions read.
-// `joinByPath` builds the whole table. A cluster can have thousands of roles, so `updateLatest`
+// `joinByPath` builds the whole table. A cluster can have thousands of roles, so `patchLatest`
 // first tries to patch the previous table. Both keep unchanged parts identical, because readers
 // memoize on them.
 
@@ -71,7 +71,7 @@ export function roleNotFound(path: string): ConditionValue {
  */
 export const roleTableOf = memoizePair(
   (roles: readonly RoleObject[], quotas: readonly QuotaObject[]) => {
-    const table = updateLatest(roles, quotas) ?? joinByPath(roles, quotas);
+    const table = patchLatest(roles, quotas) ?? joinByPath(roles, quotas);
     latest = { roles, quotas, table };
     return table;
   },
@@ -92,7 +92,7 @@ let latest:
  * undefined if a change can affect other objects, as deletions, shadowed objects and stand-ins can.
  * The table must then be built anew.
  */
-function updateLatest(roles: readonly RoleObject[], quotas: readonly QuotaObject[]) {
+function patchLatest(roles: readonly RoleObject[], quotas: readonly QuotaObject[]) {
   if (latest === undefined) return undefined;
   const roleChanges = changedRows(latest.roles, roles, objectName);
   const quotaChanges = changedRows(latest.quotas, quotas, objectName);
@@ -148,13 +148,14 @@ function withVersion<T extends Policy>(
 
 /** Derives the spec of one path again. */
 function withSpec(table: RoleTable, path: RolePath): RoleTable {
-  let { specs, withoutRole } = table;
   const lacksRole = table.quotaOf.has(path) && !storedRole(table, path) && !isKnown(table, path);
-  if (lacksRole !== withoutRole.has(path))
-    withoutRole = new Set([...withoutRole, path].filter((each) => lacksRole || each !== path));
-  const at = countWhile(specs, (spec) => spec.path < path);
-  const spec = specOf({ ...table, withoutRole }, path);
-  specs = specs.toSpliced(at, specs[at]?.path === path ? 1 : 0, spec);
+  let { withoutRole } = table;
+  if (lacksRole && !withoutRole.has(path)) withoutRole = new Set([...withoutRole, path]);
+  if (!lacksRole && withoutRole.has(path))
+    withoutRole = new Set([...withoutRole].filter((each) => each !== path));
+  const at = countWhile(table.specs, (spec) => spec.path < path);
+  const replacedCount = table.specs[at]?.path === path ? 1 : 0;
+  const specs = table.specs.toSpliced(at, replacedCount, specOf({ ...table, withoutRole }, path));
   return { ...table, specs, withoutRole };
 }
 
@@ -165,8 +166,10 @@ function joinByPath(roles: readonly RoleObject[], quotas: readonly QuotaObject[]
   const roleOf = withDeletedRoles(existing, quotaOf.values());
   const paths = new Set<RolePath>([DEFAULT_ROLE, ...roleOf.keys(), ...quotaOf.keys()]);
   const withoutRole = new Set<string>(quotaOf.keys().filter((path) => !existing.has(path)));
-  for (const role of withoutRole.size > 0 ? [DEFAULT_ROLE, ...existing.keys()] : [])
-    for (const path of pathAndAncestors(role)) withoutRole.delete(path);
+  // A Role below the path of a Quota is enough.
+  if (withoutRole.size > 0)
+    for (const role of [DEFAULT_ROLE, ...existing.keys()])
+      for (const path of pathAndAncestors(role)) withoutRole.delete(path);
   const table = { roleOf, permissions: roleOf, quotaOf, withoutRole, shadowed };
   const former = latest?.table;
   const specs = [...paths].sort().map((path) => {

@@ -1,6 +1,5 @@
-// The quota ledger lists *promises*: quota that is reserved for tasks that have yet to start. After
-// the loss of a zone it has thousands, and each waiting task is checked against them. This file
-// adds up similar entries once for each ledger, so that such a check reads only a few.
+// After the loss of a zone the quota ledger has thousands of promises, and each waiting task is checked
+// against them. This file adds up similar entries once for each ledger, so that a check reads only a few.
 
 import { memoize } from '../../../common/model/memo.ts';
 import { subtract, sumOf } from '../../../common/model/resources.ts';

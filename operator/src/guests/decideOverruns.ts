@@ -22,10 +22,7 @@ import { promisedIn, type QuotaLedger } from '../capacity/quotaLedger.ts';
 import { keptFrom } from '../placement/heldQuota.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 
-/**
- * What counts against the limits: the use of all tasks, and the quota that is *promised* to tasks
- * that do not run yet (`ledger`).
- */
+/** What counts against the limits: the use of all tasks, and the promises in `ledger`. */
 export interface Consumption {
   readonly use: LimitUse & { chargeOf(task: TaskView): Charge };
   readonly ledger: QuotaLedger;
@@ -46,7 +43,7 @@ export function decideOverruns<T extends Growth>(
   { use, ledger }: Consumption,
   growths: readonly T[],
 ): ReadonlyMap<T, string> {
-  // The use under each limit. It starts without the growths, and gains each one that fits.
+  // The use of each resource under each limit. It starts without the growths, and gains each that fits.
   const used = new Map<string, number>();
   const usedOf = (increase: Increase): number => used.get(increase.key) ?? increase.used;
   const steps = growths.map((growth) => ({ growth, increases: increasesOf(use, growth) }));
@@ -173,11 +170,10 @@ type Increase = ReturnType<typeof increasesOf>[number];
 
 /** Returns what a growth adds to each resource of each limit. */
 function increasesOf(use: Consumption['use'], growth: Growth) {
-  const { before: former } = growth;
-  let before = former && use.chargeOf(former);
+  let before = growth.before && use.chargeOf(growth.before);
   // Other tasks may since have taken the reserved room of an agent that the Pod has left.
-  if (former && before && former.agent !== growth.after.agent)
-    before = { ...before, reserved: former.reserved };
+  if (growth.before && before && growth.before.agent !== growth.after.agent)
+    before = { ...before, reserved: growth.before.reserved };
   const after = use.chargeOf(growth.after);
   return limitsOn(use.roles, after).flatMap((limit) => {
     const more = subtract(chargeOf(after, limit), chargeOf(before, limit));

@@ -27,7 +27,7 @@ export interface QueueEntryFacts {
   readonly partial?: readonly number[];
   /** The part of the gang, such as its workers, for which the room of each number is meant. */
   readonly parts: ReadonlyMap<number, string>;
-  /** The room of stopped Pods, which is held for their successors. Each vacancy has a number. */
+  /** Each vacancy has a number, and lists the Pods that may take it, its `takers`. */
   readonly vacancies: readonly OfferedVacancy[];
   /** The numbers of failed Pods. Whichever Pod takes one counts as that Pod's retry. */
   readonly failed?: readonly number[] | undefined;
@@ -43,7 +43,7 @@ export interface NumberedQueue {
   readonly entries: ReadonlyMap<string, QueueEntry>;
   /** What is left of `QueueEntryFacts.vacated`. */
   readonly vacated: readonly number[];
-  /** Takes a free number: one with room for the part, a promised one, a failed Pod's, or the lowest. */
+  /** Takes a free number. It prefers one with room for the part, then any with room, then a failed Pod's. */
   readonly unused: (part: string | undefined) => number;
 }
 
@@ -104,6 +104,7 @@ function inVacancies(queue: readonly QueueEntry[], facts: QueueEntryFacts): read
   const takers = new Map(vacancies.map((vacancy) => [vacancy.instance, new Set(vacancy.takers)]));
   const partial = new Set(facts.partial);
   const accumulates = ({ pod, instance }: QueueEntry) => partial.has(instance) && !pod.guest.gang;
+  // A Pod with an ordinal, as in a StatefulSet, has a fixed number.
   const keepsNumber = (entry: QueueEntry): boolean =>
     ordinalOf(entry.pod) !== undefined ||
     (promised.has(entry.instance) && !accumulates(entry)) ||
@@ -117,22 +118,27 @@ function inVacancies(queue: readonly QueueEntry[], facts: QueueEntryFacts): read
   const taken = new Set(checked.map(({ instance }) => instance));
   const byNumber = new Map(vacancies.map((each) => [each.instance, each]));
   const untaken = [...byNumber.values()].filter(({ instance }) => !taken.has(instance));
+  // The numbers with accumulated room whose Pods have changed to a vacancy.
   const givenUp: number[] = [];
-  return checked.map((entry) => {
-    if (keepsNumber(entry) || takers.has(entry.instance)) return entry;
-    const isAccumulating = accumulates(entry);
-    const at = untaken.findIndex(
-      (each) =>
-        takers.get(each.instance)?.has(entry.pod) && (!isAccumulating || suffices(each, entry.pod)),
-    );
-    if (at < 0) {
-      const instance = isAccumulating ? undefined : givenUp.shift();
-      return instance === undefined ? entry : { ...entry, instance };
+  const renumbered: QueueEntry[] = [];
+  for (const entry of checked) {
+    const { pod } = entry;
+    let { instance } = entry;
+    const hasVacancy = takers.has(instance);
+    if (!keepsNumber(entry) && !hasVacancy) {
+      const isAccumulating = accumulates(entry);
+      const vacancy = untaken.find(
+        (each) => takers.get(each.instance)?.has(pod) && (!isAccumulating || suffices(each, pod)),
+      );
+      if (vacancy !== undefined) {
+        untaken.splice(untaken.indexOf(vacancy), 1);
+        if (isAccumulating) givenUp.push(instance);
+        instance = vacancy.instance;
+      } else if (!isAccumulating) instance = givenUp.shift() ?? instance;
     }
-    const [vacancy] = untaken.splice(at, 1) as [OfferedVacancy];
-    if (isAccumulating) givenUp.push(entry.instance);
-    return { ...entry, instance: vacancy.instance };
-  });
+    renumbered.push(instance === entry.instance ? entry : { ...entry, instance });
+  }
+  return renumbered;
 }
 
 /** True if the Pod can start in the vacancy. One with an `heir` was made in the size of the new Pods. */
@@ -149,12 +155,10 @@ function unusedNumbers(
   waiting: readonly QueueEntry[],
 ): NumberedQueue['unused'] {
   const taken = new Set(waiting.map(({ instance }) => instance));
-  // The old Pod of a vacancy may still have its number.
+  const promisedToNobody = [...promised.keys()].filter((instance) => !used.has(instance));
+  // The vacancies of a gang's parts count even if `used`, because the old Pod may still have the number.
   const vacant = vacancies.flatMap(({ instance }) => (parts.has(instance) ? instance : []));
-  // The numbers that have room, but no Pod.
-  const withRoom = [
-    ...new Set([...promised.keys()].filter((instance) => !used.has(instance)).concat(vacant)),
-  ]
+  const withRoom = [...new Set([...promisedToNobody, ...vacant])]
     .filter((instance) => !taken.has(instance))
     .sort((left, right) => left - right);
   const hasDeclaredParts = [...members.gated, ...members.staying].some(
@@ -162,14 +166,14 @@ function unusedNumbers(
   );
   const isFree = (instance: number) =>
     ![used, taken, promised, parts].some((of) => of.has(instance));
-  let next = 0;
+  let lowestFree = 0;
   return (part) => {
     let at = withRoom.findIndex((instance) => parts.get(instance) === part);
     // If the owner declares the parts of its gang, no Pod takes the room of another part.
     if (at < 0) at = withRoom.findIndex((instance) => !hasDeclaredParts || !parts.has(instance));
     if (at >= 0) return withRoom.splice(at, 1)[0] as number;
-    while (!isFree(next)) next += 1;
-    const instance = failed.find(isFree) ?? next;
+    while (!isFree(lowestFree)) lowestFree += 1;
+    const instance = failed.find(isFree) ?? lowestFree;
     taken.add(instance);
     return instance;
   };

@@ -9,9 +9,9 @@ import type { GuestDemand } from './guestDemand.ts';
 import type { GuestPod } from './rules/members.ts';
 
 export interface RolloutDemandFacts {
-  /** Describes the rollout, and the vacancies (`own`): the room of old Pods, held for new ones. */
+  /** Describes the rollout, and the PodSet's `own` vacancies. */
   readonly succession: SuccessionPlan;
-  /** Since when the first old Pod waits that the new Pods may pass in the queue, or infinity. */
+  /** New Pods may pass some old Pods in the queue. This is the earliest `sinceMs` of those, or infinity. */
   readonly overtakenSinceMs: number;
   /** False if the node is closed to the group, whatever room it has. */
   readonly mayStartOn: (node: string, group: TaskGroup) => boolean;
@@ -82,18 +82,13 @@ function withExtraPods(
   { succession: { rollout, own }, mayStartOn }: RolloutDemandFacts,
 ): readonly GuestDemand[] {
   if (rollout === undefined || rollout.deployment.fallsBack) return pending;
-  const held = new Set(own.map(({ instance }) => instance));
-  const roomless = pending.filter(({ task, pod }) => isReplica(pod) && !held.has(task.instance));
-  // These new Pods must run before the disruption budget lets any old Pod be evicted.
-  const needed = roomless.filter(({ task }) => !task.group.isOutdated).slice(0, rollout.lacking);
-  const lastOld = roomless.findLast(({ task }) => task.group.isOutdated);
-  const soonDeleted = lastOld && awaitsLargerPod(rollout, lastOld.pod) ? [lastOld] : [];
-  const stillMissing = Math.max(0, rollout.missing - needed.length);
-  const others = roomless.filter((demand) => !needed.includes(demand));
-  const extra = others.slice(stillMissing).concat(soonDeleted);
-
+  const withVacancy = new Set(own.map(({ instance }) => instance));
+  const roomless = pending.filter(
+    ({ task, pod }) => isReplica(pod) && !withVacancy.has(task.instance),
+  );
+  const extra = extraPodsAmong(roomless, rollout);
   const neverPreempts = 'the rollout of its Deployment uses the capacity of its old Pods instead';
-  const hasPredecessor = ({ pod, task: { group } }: GuestDemand): boolean =>
+  const getsRoomOfOldPod = ({ pod, task: { group } }: GuestDemand): boolean =>
     rollout
       .predecessorsOf(pod)
       .some(
@@ -101,7 +96,7 @@ function withExtraPods(
       );
   const withoutPreemption = new Map(
     [...Map.groupBy(extra, ({ task }) => task.group)]
-      .filter(([, [first]]) => first && hasPredecessor(first))
+      .filter(([, [first]]) => first && getsRoomOfOldPod(first))
       .map(([group]) => [group, { ...group, neverPreempts }]),
   );
   const isExtra = new Set(extra);
@@ -109,6 +104,20 @@ function withExtraPods(
     const group = isExtra.has(demand) ? withoutPreemption.get(demand.task.group) : undefined;
     return group === undefined ? demand : { ...demand, task: { ...demand.task, group } };
   });
+}
+
+/** Returns the waiting Pods that the Deployment needs neither for its budget nor for its replicas. */
+function extraPodsAmong(
+  roomless: readonly GuestDemand[],
+  rollout: Rollout,
+): readonly GuestDemand[] {
+  // These new Pods must run before the disruption budget lets any old Pod be evicted.
+  const forBudget = roomless.filter(({ task }) => !task.group.isOutdated).slice(0, rollout.lacking);
+  const others = roomless.filter((demand) => !forBudget.includes(demand));
+  const forReplicas = Math.max(0, rollout.missing - forBudget.length);
+  const lastOld = roomless.findLast(({ task }) => task.group.isOutdated);
+  const soonDeleted = lastOld && awaitsLargerPod(rollout, lastOld.pod) ? [lastOld] : [];
+  return others.slice(forReplicas).concat(soonDeleted);
 }
 
 /**

@@ -16,21 +16,25 @@ import { isUserBudget } from '../tasks/rules/jobBudget.ts';
 import { followAllowances } from './gatherAllowances.ts';
 import { ownsPods, type Sources, settingsOf, withGuest } from './guestBook.ts';
 
+/** Stands for the namespaces that no Role lists by name. */
+const UNLISTED_NAMESPACE = '';
+
 /**
  * A cached Pod has derived fields, such as its role, its tier and what protects it. They depend on
  * other objects. When one of those changes, this function has `withGuest` derive them again.
  */
 export function followGuests(world: Sources, pods: Pick<Cache<Pod>, 'revise'>): void {
-  const revisePod = (pod: Pod) => pods.revise(keyOf(pod), (held) => withGuest(world, held, held));
+  const revisePod = (pod: Pod) =>
+    pods.revise(keyOf(pod), (cached) => withGuest(world, cached, cached));
   const revise = (index: string, value: string) =>
     world.pods.byIndex(index, value).forEach(revisePod);
   followAllowances(world, revisePod);
 
   // A role that is given to one namespace closes to the others.
-  accessChanges(world).subscribe((concerns) => {
+  accessChanges(world).subscribe((affects) => {
     if (world.pods.size === 0) return;
     for (const path of pathsByAge(gatherRoles(world)))
-      if (concerns('', path)) revise('dependsOn', `Role/${roleLabel(path)}`);
+      if (affects(UNLISTED_NAMESPACE, path)) revise('dependsOn', `Role/${roleLabel(path)}`);
   });
 
   world.namespaces.subscribe((event) => {

@@ -48,7 +48,7 @@ export class Repayment {
     const { after: grown } = growth;
     const consumption = this.#options.consumption();
     const debtsOf = decideDebts(consumption, growth);
-    const debtsWithout = (ignored: readonly TaskView[]) => debtsOf(this.repaid, ignored);
+    const debtsWithout = (notCounted: readonly TaskView[]) => debtsOf(this.repaid, notCounted);
     // A victim that still runs is chosen again: its eviction may have failed without an answer.
     this.#repaid = this.#repaid.filter((task) => !this.#stillRuns(task));
     if (debtsWithout([]).length === 0) return true;
@@ -57,20 +57,20 @@ export class Repayment {
     const isLeaving = (task: TaskView) => task.deleting || stopped.has(uidOf(task));
     // A launch may still fail, so no Pod is evicted for it yet.
     const launches = this.#options.coming().flatMap((pod) => liveTaskOf(pod) ?? []);
-    const ignored = [...tasks.filter(isLeaving), ...launches];
+    const notCounted = [...tasks.filter(isLeaving), ...launches];
     const staying = tasks.filter((task) => task.role === grown.role && !isLeaving(task));
     const essentials = Essentials.among(staying);
     const candidates = staying.filter((each) => each.pod.guest && canRepay(each));
     for (const task of spareFirst(candidates, essentials)) {
-      const debt = debtsWithout(ignored).find(({ isReducedBy }) => isReducedBy(task));
+      const debt = debtsWithout(notCounted).find(({ isReducedBy }) => isReducedBy(task));
       if (debt === undefined) continue;
       const why = `the protected Pod ${grown.key} ${this.#cause} and ${debt.overrun}`;
       if (!(await this.#evict(task, why))) continue;
-      ignored.push(task);
+      notCounted.push(task);
       essentials.setRemoved(task, true);
       stopped.add(uidOf(task));
     }
-    const [unpaid] = debtsWithout(ignored);
+    const [unpaid] = debtsWithout(notCounted);
     if (unpaid !== undefined && !this.#isReported) {
       this.#isReported = true;
       const note = `the Pod ${this.#cause} and ${unpaid.overrun}, but it is protected, and too few other Pods can be evicted; request less, or raise the Quota`;

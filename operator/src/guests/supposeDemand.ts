@@ -12,9 +12,7 @@ import { CONCURRENT_READS, gatherClaimsOf } from './podSetClaims.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
 import { needsOf } from './rules/needs.ts';
 
-/**
- * Reads the volume and device claims of Pods of one namespace, once for all Pods of equal needs.
- */
+/** Reads the volume and device claims of Pods of one namespace, once for all Pods of equal needs. */
 export async function gatherSupposedClaims(
   sources: ReadTools,
   pods: readonly GuestPod[],

@@ -48,8 +48,8 @@ export class UnboundGuests {
   }
 
   /**
-   * Says whether an admitted Pod without a node keeps its room, waits again, or only keeps its
-   * quota.
+   * Says whether an admitted Pod without a node keeps its room (`keep`), keeps only its quota
+   * (`leaveNode`), or loses both (`waitAgain`). Returns undefined if there is nothing to decide.
    */
   stepOf(pod: GuestPod): UnboundStep | undefined {
     const { clock, consumption } = this.#options;
@@ -60,12 +60,12 @@ export class UnboundGuests {
     });
   }
 
-  /** Takes the room from the admitted Pods that will not be bound there. */
+  /** Carries out the `stepOf` each admitted Pod that has no node. */
   readonly freeRoom = async ({ unbound }: PodSetQueue): Promise<void> => {
     const { kube, recorder } = this.#options;
     const due = unbound.filter((pod) => this.stepOf(pod) !== undefined);
     await tryEach(due, async (pod) => {
-      // The room that one Pod gives up may be enough for the next.
+      // Decide again, because the room that one Pod gives up may be enough for the next.
       const { kind } = this.stepOf(pod) ?? {};
       const chosen = pod.metadata.annotations?.[ANNOTATION.agent];
       // kube-scheduler removes the nomination after a failed try, and would give the room to others.
@@ -86,10 +86,7 @@ export class UnboundGuests {
     });
   };
 
-  /**
-   * Binds the admitted Pods that kube-scheduler ignores, because others of their PodGroup are
-   * gated.
-   */
+  /** Binds the admitted Pods that kube-scheduler ignores, because others of their PodGroup are gated. */
   readonly bindGroups = async ({ unbound }: PodSetQueue): Promise<void> => {
     const { world, kube, clock } = this.#options;
     const canStart = (pod: GuestPod): boolean => {
@@ -104,11 +101,8 @@ export class UnboundGuests {
   };
 
   /** Admits the Pods of other schedulers without an agent, as far as their role's limits allow. */
-  readonly admitForOtherSchedulers = ({
-    blocked,
-    entries,
-    unbound,
-  }: PodSetQueue): Promise<void> => {
+  readonly admitForOtherSchedulers = (queue: PodSetQueue): Promise<void> => {
+    const { blocked, entries, unbound } = queue;
     const { launcher, clock, consumption } = this.#options;
     const due = [...blocked.keys()].filter((pod) => blocked.get(pod) === AWAITS_QUOTA);
     if (due.length === 0) return Promise.resolve();
@@ -116,22 +110,25 @@ export class UnboundGuests {
     const isAdmitting = (pod: GuestPod): boolean => admitting.has(uidOf(pod));
     const limits = consumption();
     const admitted = [...unbound, ...due.filter(isAdmitting)];
-    let withoutNode = sumOf(admitted.map((pod) => taskViewOf(pod).resources));
+    let usedWithoutNode = sumOf(admitted.map((pod) => taskViewOf(pod).resources));
     for (const pod of due.filter((each) => !isAdmitting(each))) {
       const task = taskViewOf(pod);
       if (!fitsLimits(limits, task)) break;
       const { instance = 0 } = entries.get(uidOf(pod)) ?? {};
       const { group } = needsOf(pod);
-      // Pods without a node are charged in the default pool, but may be bound in any other.
+      // Pods without a node are charged in the default pool. They may be bound in any, so add them there.
       const hasQuota = (pool: string): boolean =>
-        fitsLimits(limits, task, { pool, unbound: pool === DEFAULT_POOL.name ? {} : withoutNode });
+        fitsLimits(limits, task, {
+          pool,
+          unbound: pool === DEFAULT_POOL.name ? {} : usedWithoutNode,
+        });
       const recorded = asAdmittedGuest(pod, { instance, group }, clock.nowMs());
       // A node affinity keeps the Pod in the pools in which it has quota. There may be none.
-      const placed = pinUnplaced(this.#options, recorded, group, hasQuota);
-      if (placed === undefined) continue;
-      withoutNode = add(withoutNode, task.resources);
-      const annotations = { ...placed.metadata.annotations, [ANNOTATION.agent]: NO_AGENT };
-      const launch = { ...placed, metadata: { ...placed.metadata, annotations } };
+      const pinned = pinUnplaced(this.#options, recorded, group, hasQuota);
+      if (pinned === undefined) continue;
+      usedWithoutNode = add(usedWithoutNode, task.resources);
+      const annotations = { ...pinned.metadata.annotations, [ANNOTATION.agent]: NO_AGENT };
+      const launch = { ...pinned, metadata: { ...pinned.metadata, annotations } };
       // A failed admission leaves the Pod gated, so the next reconcile tries again.
       launcher.launch({ task: taskId(uidOf(pod)), pod: launch }, () => undefined);
     }

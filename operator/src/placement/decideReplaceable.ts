@@ -22,10 +22,7 @@ export interface ReplaceableInput<Task extends ExistingTask> {
   readonly candidates: readonly Task[];
   /** The maximum number of candidates to choose. */
   readonly count: number;
-  /**
-   * Tasks that are already being stopped. The capacity that they free is set aside for their own
-   * successors.
-   */
+  /** Tasks that are already being stopped. Their room is set aside for their own successors. */
   readonly leaving: readonly Task[];
   /** Tasks to treat as already stopped. They get no successor, so their room counts as free. */
   readonly dropped?: readonly Task[] | undefined;
@@ -44,14 +41,9 @@ export interface Replaceable<Task> {
   readonly agents?: ReadonlyMap<Task, AgentId>;
   /** The candidates that keep running while their successors preempt. */
   readonly preempting?: readonly Task[];
-  /**
-   * Explains why the update must wait, if fewer than `count` candidates have room for a successor.
-   */
+  /** Explains why the update must wait, if fewer than `count` candidates have room for a successor. */
   readonly held?: string;
-  /**
-   * The successors that the update would start next, but that fit on no agent. A new node could
-   * make room for them.
-   */
+  /** The next successors, if they fit on no agent. A new node could make room for them. */
   readonly unplaced?: readonly UnplacedSuccessor[];
 }
 
@@ -174,22 +166,22 @@ function chooseCandidates<Task extends ExistingTask>(
       group.role !== old.role ||
       !fits(group.resources, old.resources) ||
       changesPool(simulation, old, agent);
-    if (agent === undefined) {
-      if (reasons.onOpenAgent === undefined) {
-        const successor = successorOf(old);
-        const place = isOpenTo(simulation, old.agent, successor) ? 'onOpenAgent' : 'onClosedAgent';
-        reasons[place] ??= whyNoRoom(simulation, {
-          ...successor,
-          replaces: replacedBy(successor, charged(old)),
-        });
-      }
-      simulation.undo();
-    } else if (isQuotaOwed && takesMoreQuota) {
+    if (agent !== undefined && !(isQuotaOwed && takesMoreQuota)) {
+      agents.set(old, agent);
+      continue;
+    }
+    if (agent !== undefined) {
       reasons.onOpenAgent ??= QUOTA_IS_OWED;
-      // Take back the successor, and then the removal of the old task.
-      simulation.undo();
-      simulation.undo();
-    } else agents.set(old, agent);
+      simulation.undo(); // Takes back the successor.
+    } else if (reasons.onOpenAgent === undefined) {
+      const successor = successorOf(old);
+      const where = isOpenTo(simulation, old.agent, successor) ? 'onOpenAgent' : 'onClosedAgent';
+      reasons[where] ??= whyNoRoom(simulation, {
+        ...successor,
+        replaces: replacedBy(successor, charged(old)),
+      });
+    }
+    simulation.undo(); // Puts the old task back.
   }
   return { agents, held: reasons.onOpenAgent ?? reasons.onClosedAgent };
 }
@@ -232,7 +224,7 @@ function successorPlacer(simulation: Simulation, group: TaskGroup, hasEvicted: b
   const hasMaxPerValue = group.constraints.some(({ operator }) => operator === 'MaxPerValue');
   // True if the last successor had enough quota but fit on no agent. The next successor then tries
   // only the agent of its old task.
-  let isFull = false;
+  let allAgentsAreFull = false;
   const hosts = lazy(() => inOrderOfPools(simulation.hosts, group));
   return (old?: ExistingTask): AgentId | undefined => {
     const successor = { ...group, replaces: old && replacedBy(group, old) };
@@ -246,11 +238,11 @@ function successorPlacer(simulation: Simulation, group: TaskGroup, hasEvicted: b
     };
     const own = old && simulation.hostOn(old.agent);
     // Some placement rules depend on where other tasks or Pods run. With such a rule, removing an
-    // old task can make any agent eligible. So search all agents even if `isFull` is true.
-    const maySearch = !isFull || hasMaxPerValue || context.rules?.dependOnPods === true;
+    // old task can make any agent eligible. So search all agents even if `allAgentsAreFull` is true.
+    const maySearch = !allAgentsAreFull || hasMaxPerValue || context.rules?.dependOnPods === true;
     let host = own && accepts(own) ? own : undefined;
     if (host === undefined && maySearch) host = hosts().find(accepts);
-    isFull =
+    allAgentsAreFull =
       host === undefined &&
       !isRefusedByPool &&
       quotaVeto(simulation.quota, successor) === undefined;

@@ -19,9 +19,7 @@ export function preemptsFromMs(role: RoleObject | undefined, sinceMs: number): n
  */
 export const waitsInUpdate = ({ jobKey }: TaskGroup): boolean => !isPodSetKey(jobKey);
 
-/**
- * Returns the Role setting which forbids an instance to preempt now, or undefined if it may.
- */
+/** Returns the Role setting which forbids an instance to preempt now, or undefined if it may. */
 export function whyNotPreempting(
   role: RoleObject | undefined,
   { sinceMs, nowMs }: { readonly sinceMs: number; readonly nowMs: number },

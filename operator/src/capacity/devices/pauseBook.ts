@@ -27,7 +27,6 @@ const MAX_VALID_REQUESTS = 10_000;
 const ONE_GPU = sizeKey({ gpus: 1000 });
 
 interface Rejection {
-  /** See `requestOf`. */
   readonly request: string;
   /** The `sizeKey` of the Pod's devices. */
   readonly size: string;
@@ -91,11 +90,12 @@ export class PauseBook {
         .filter((pod) => kubeletAnswerOf(pod) === 'accepted' && hasDevices(pod));
       for (const pod of accepted) this.#validRequests.set(requestOf(pod, node), true);
       for (const pause of stored.get(name)?.devicePauses ?? []) {
-        const isAfterPause = (pod: Pod): boolean =>
-          pause.resource in podRequests(pod) &&
-          taskViewOf(pod).createdAtMs >= parseTime(pause.until);
-        // A Pod that was accepted after the pause has passed the trial.
-        if (!accepted.some(isAfterPause)) this.#streakOf(name, pause.resource).pause = pause;
+        const hasPassedTrial = accepted.some(
+          (pod) =>
+            pause.resource in podRequests(pod) &&
+            taskViewOf(pod).createdAtMs >= parseTime(pause.until),
+        );
+        if (!hasPassedTrial) this.#streakOf(name, pause.resource).pause = pause;
       }
       this.#review(name);
     }
@@ -131,12 +131,8 @@ export class PauseBook {
       if (isNew) for (const other of this.#streaks.keys()) this.#review(other);
     } else if (hasDeviceError(pod) && isPlacedByMezzo(pod)) {
       const { framework } = taskViewOf(pod);
-      const rejection = {
-        request,
-        framework,
-        size: sizeKey(devices),
-        atMs: this.#sources.clock.nowMs(),
-      };
+      const atMs = this.#sources.clock.nowMs();
+      const rejection = { request, framework, size: sizeKey(devices), atMs };
       for (const streak of resources.map((resource) => this.#streakOf(name, resource)))
         streak.rejections = [...streak.rejections, rejection].slice(-MAX_REJECTIONS);
     }
@@ -155,18 +151,22 @@ export class PauseBook {
   #review(name: string): void {
     const { nodes, clock } = this.#sources;
     const nowMs = clock.nowMs();
-    const ends: number[] = [];
+    const expiries: number[] = [];
     for (const [resource, streak] of this.#streaks.get(name) ?? []) {
       this.#maybePause(streak, resource, nowMs);
-      ends.push(endOf(streak.pause), ...streak.rejections.map(({ atMs }) => atMs + PAUSE.firstMs));
+      expiries.push(endOf(streak.pause), ...streak.rejections.map(expiryOf));
     }
-    if (ends.length === 0) this.#streaks.delete(name);
+    const hasStreaks = expiries.length > 0;
+    if (!hasStreaks) this.#streaks.delete(name);
+
     this.#timers.get(name)?.();
     this.#timers.delete(name);
-    const delayMs = Math.min(...ends.filter((endMs) => endMs > nowMs)) - nowMs;
-    const review = () => this.#review(name);
-    if (Number.isFinite(delayMs))
-      this.#timers.set(name, clock.setTimer(Math.min(delayMs, PAUSE.longestMs), review));
+    const nextExpiryMs = Math.min(...expiries.filter((atMs) => atMs > nowMs));
+    if (Number.isFinite(nextExpiryMs)) {
+      const delayMs = Math.min(nextExpiryMs - nowMs, PAUSE.longestMs);
+      const cancel = clock.setTimer(delayMs, () => this.#review(name));
+      this.#timers.set(name, cancel);
+    }
     nodes.revise({ name }, this.withFaults);
   }
 
@@ -179,19 +179,18 @@ export class PauseBook {
     );
     const isOnTrial = pause !== undefined;
     if (counted.length < (isOnTrial ? 1 : REJECTIONS_IN_A_ROW)) return;
-    const { count = 0 } = pause ?? {};
-    const until = isoTime(nowMs + backOffMs(PAUSE, count + 1));
-    streak.pause = { resource, count: count + 1, until };
+    const count = (pause?.count ?? 0) + 1;
+    streak.pause = { resource, count, until: isoTime(nowMs + backOffMs(PAUSE, count)) };
     streak.rejections = [];
   }
 }
 
 const endOf = (pause: DevicePause | undefined): number => (pause ? parseTime(pause.until) : 0);
+const expiryOf = ({ atMs }: Rejection): number => atMs + PAUSE.firstMs;
 
 function faultsOf(streaks: readonly Streak[], nowMs: number): DeviceFaults | undefined {
   const pauses = streaks.flatMap(({ pause }) => pause ?? []);
-  // Returns the sizes, or the frameworks, that were rejected often enough, and at least once
-  // lately.
+  // Returns the sizes, or the frameworks, that were rejected often enough, and at least once lately.
   const repeated = (field: 'size' | 'framework') =>
     streaks
       .flatMap(({ rejections }) => [...Map.groupBy(rejections, (rejection) => rejection[field])])

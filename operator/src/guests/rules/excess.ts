@@ -22,8 +22,7 @@ import { readSettings } from './settings.ts';
 
 /**
  * Returns the ended Pods that `pod` replaces in an update. It may take over their quota even above
- * a limit. A `Vacancy` is the room of an ended Pod, kept for its replacement. If `pod` does not
- * exist yet, it may have any revision.
+ * a limit. If `pod` does not exist yet, it may have any revision.
  */
 export const updatedBy = (pod: GuestPod | undefined, vacancies: readonly Vacancy[]) =>
   vacancies
@@ -91,12 +90,13 @@ export function guestGangExcess(
   { policy, bounds }: { readonly policy: JobPolicy; readonly bounds: GangBounds },
 ): JobFault | undefined {
   const { guest } = head;
-  const { parts } = guest.gang ?? {};
-  const isOfJob = guest.reading?.gangSize !== undefined;
+  const ownerNamesParts = guest.gang?.parts !== undefined;
+  const isSizedByJob = guest.reading?.gangSize !== undefined;
   const field = readSettings(head).sizedBy ?? `${guest.owner.kind} ${guest.owner.name}`;
+  // The messages name the settings that the user has written.
   const words = {
     field,
-    keyField: isOfJob ? KUEUE_SETTING.requiredTopology : GUEST_SETTING.topologyKey,
+    keyField: isSizedByJob ? KUEUE_SETTING.requiredTopology : GUEST_SETTING.topologyKey,
     count: 'that number',
     members: 'Pods',
   };
@@ -111,7 +111,7 @@ export function guestGangExcess(
   for (const { group, podName, isExpected } of onePerPart) {
     const { parts: _all, part, ...gang } = group.gang ?? first.gang;
     const minCount = partMinimumOf(group.gang);
-    const which = parts || isExpected ? `of part ${part}` : `like ${podName}`;
+    const which = ownerNamesParts || isExpected ? `of part ${part}` : `like ${podName}`;
     const fault = gangExcess({ ...group, gang: { ...gang, minCount } }, policy, {
       ...words,
       members: `${minCount === 1 ? 'Pod' : 'Pods'} ${which}`,
@@ -123,8 +123,9 @@ export function guestGangExcess(
     group: { ...group, constraints: group.constraints.filter(isWritten) },
     count: partMinimumOf(group.gang),
   }));
+  const inAnyPools = { ...first, gang: { ...first.gang, choosesPool: undefined } };
   return (
-    exceedsLimit({ ...first, gang: { ...first.gang, choosesPool: undefined } }, policy, words) ??
+    exceedsLimit(inAnyPools, policy, words) ??
     describeShortage(bounds.shortageOf(batches), first.gang, field)
   );
 }

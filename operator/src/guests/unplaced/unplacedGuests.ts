@@ -20,11 +20,11 @@ import { PodPriorities } from './podPriorities.ts';
 
 /** Covers the default grace period of kube-scheduler's victims. */
 const SCHEDULER_PATIENCE_MS = 45_000;
+const ABOVE_ALL_PRIORITIES = Number.MAX_SAFE_INTEGER;
 
 /**
  * Lists the guests that were admitted without a node, for kube-scheduler or an autoscaler to find
- * one, and that have none yet. They count in no role's use, so this class reserves (*promises*)
- * their quota.
+ * one, and that have none yet. They count in no role's use, so this class makes promises for their quota.
  */
 export class UnplacedGuests {
   readonly priorities: PodPriorities;
@@ -48,7 +48,7 @@ export class UnplacedGuests {
     const nominated = this.#world.pods
       .byIndex('unboundGuest', 'admitted')
       .filter((pod) => admittedAsOf(pod)?.unplaced);
-    const sets = new Set(
+    const awaitedPodSets = new Set(
       [...untried, ...nominated]
         .filter(({ guest }) => nowMs < (guest?.admittedAtMs ?? 0) + SCHEDULER_PATIENCE_MS)
         .flatMap(podSetKeysOf),
@@ -56,9 +56,9 @@ export class UnplacedGuests {
     return ({ group, gatedUid, podName: name }) => {
       if (gatedUid === undefined || group.gang) return false;
       // kube-scheduler is working on another Pod of the same PodSet.
-      if (sets.has(group.jobKey)) return true;
+      if (awaitedPodSets.has(group.jobKey)) return true;
+      // `UnplacedController` may yet admit a Pod that it has not considered, if kube-scheduler has victims for it.
       if (this.considered.has(gatedUid)) return false;
-      // The next round may admit the Pod, if there are Pods that kube-scheduler could preempt for it.
       const pod = this.#world.pods.get({ namespace: parseJobKey(group.jobKey).namespace, name });
       return this.priorities.hasExpendableBelow(pod?.spec.priority);
     };
@@ -87,7 +87,7 @@ export class UnplacedGuests {
       const { jobKey, role, tier, priority, resources, revocable } = needsOf(pod).group;
       const start = { jobKey, role, tier, resources, revocable, instance: pod.guest.instance };
       // A production Pod may not be evictable, so no higher priority gets its quota.
-      const rank = tier === 'production' ? Number.MAX_SAFE_INTEGER : priority;
+      const rank = tier === 'production' ? ABOVE_ALL_PRIORITIES : priority;
       const promise = { ...start, priority: rank, agent: agentId(NO_AGENT), replaces: [] };
       return requiredPools(this.#world.pools.list(), pod).map((pool) => ({ ...promise, pool }));
     });

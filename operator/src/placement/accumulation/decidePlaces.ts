@@ -1,7 +1,5 @@
-// A large task or a gang may never find enough room, because smaller tasks take each gap that opens.
-// Mezzo then accumulates room for it: it holds the room on some agents as their tasks end. This file
-// chooses those agents, the *places*. It tries them in the `Forecast`, a model of the cluster in
-// which `toggle` removes a running task or puts it back, and undoes its changes afterwards.
+// Chooses the agents, the *places*, on which Mezzo accumulates room for a large task or a gang. It tries
+// them in the forecast, whose `toggle` removes a running task or puts it back, and then undoes its changes.
 
 import type { MemberBatch } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
@@ -34,9 +32,7 @@ export interface PlacesInput {
   readonly wouldBeReclaimed: (instance: Placed, mayEndFirst: () => readonly TaskView[]) => boolean;
 }
 
-/**
- * The agents on which room will come free without preemption. `agents` has one entry per instance.
- */
+/** The agents on which room will come free without preemption, with one entry per instance. */
 export interface Places {
   readonly agents: readonly AllocatorAgent[];
   /**
@@ -51,9 +47,9 @@ export interface Places {
   readonly awaitsQuota: boolean;
 }
 
-/** `tryPlaces` gives up when (rejected agents) − (placed instances) exceeds this number. */
+/** A trial may fail on this many agents, and on one more for each instance that it has placed. */
 const MAX_FAILURES = 32;
-/** Each check of an agent adds this amount to `Forecast.visits`, the work counter of a pass. */
+/** The visits that one check of an agent costs. */
 const CHECK_VISITS = 20;
 
 interface AgentChoice {
@@ -87,7 +83,7 @@ export function decidePlaces(
     trials.push(trial);
     if (trial.placed.length < count) break;
   }
-  return endTrials(input, trials);
+  return undoTrials(input, trials);
 }
 
 /** Returns the set of agents on which all `count` instances have room soonest. A single set wins untried. */
@@ -98,7 +94,7 @@ function soonestDomain(
 ): readonly AllocatorAgent[] {
   if (domains.length === 1) return domains[0] ?? [];
   const [soonest] = domains
-    .map((domain) => ({ domain, ...endTrials(input, [tryAmong(input, domain, count)]) }))
+    .map((domain) => ({ domain, ...undoTrials(input, [tryAmong(input, domain, count)]) }))
     .filter((places) => places.agents.length === count)
     .sort((left, right) => compareTimes(left.freeAtMs, right.freeAtMs));
   return soonest?.domain ?? [];
@@ -159,7 +155,7 @@ export function checkPlaces(
         own.length,
       ),
   );
-  return { ...endTrials(input, trials), placed: trials.flatMap(({ placed }) => placed) };
+  return { ...undoTrials(input, trials), placed: trials.flatMap(({ placed }) => placed) };
 }
 
 /** The instances that were placed in the forecast, and the tasks that were removed for them. */
@@ -180,8 +176,8 @@ function tryPlaces(input: PlacesInput, places: readonly AllocatorAgent[], count:
   const failedIn = new Map<AllocatorAgent, number>();
   const inTheWay = tasksInTheWay(input);
   inRounds(group, places, (agent, round) => {
-    if (placed.length === count || failedIn.size > MAX_FAILURES + placed.length) return false;
-    if (failedIn.get(agent) === round) return false;
+    const hasGivenUp = failedIn.size > MAX_FAILURES + placed.length;
+    if (placed.length === count || hasGivenUp || failedIn.get(agent) === round) return false;
     const removed = removeUntilFit(input, agent, inTheWay);
     if (removed === undefined) {
       failedIn.set(agent, round);
@@ -215,7 +211,7 @@ function endingNoLater(input: PlacesInput, { id }: AllocatorAgent, awaited: read
 }
 
 /** Undoes the changes of the trials to the forecast, and returns their places. */
-function endTrials({ forecast, endOf }: PlacesInput, trials: readonly Trial[]): Places {
+function undoTrials({ forecast, endOf }: PlacesInput, trials: readonly Trial[]): Places {
   const placed = trials.flatMap((trial) => trial.placed);
   const awaited = trials.flatMap((trial) => trial.awaited);
   for (const task of placed) forecast.unplace(task);

@@ -1,9 +1,5 @@
-// Mezzo *accumulates* room for a large task or a gang: it holds the room as other tasks end. The
-// table `MAY_USE_ACCUMULATED` says which other waiting tasks may use that room all the same.
-//
-// A *burst* is a limited turn for work that is larger than its role's whole fair share. It largely
-// protects the accumulated room from the fair shares of other roles. The *books* have each role's
-// entitlement and usage, and a `Taker` says what one waiting task may reclaim by them.
+// The table `MAY_USE_ACCUMULATED` says which waiting tasks may use the room that Mezzo accumulates for
+// a large task or a gang. A `Taker` says what one waiting task may reclaim, according to the books.
 
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';

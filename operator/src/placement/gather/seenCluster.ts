@@ -40,7 +40,7 @@ type Caches = Pick<World, 'nodes' | 'pods' | 'namespaces' | 'failuresOf' | 'topo
 export class CachedCluster implements SeenCluster {
   readonly #world: Caches;
   readonly #assumed: () => Iterable<Pod>;
-  #comingTo: ReadonlyMap<string | undefined, readonly Pod[]> | undefined;
+  #assumedByNode: ReadonlyMap<string | undefined, readonly Pod[]> | undefined;
   #hasAvoiding: boolean | undefined;
 
   constructor(world: Caches, assumed: () => Iterable<Pod>) {
@@ -85,8 +85,8 @@ export class CachedCluster implements SeenCluster {
   }
 
   podsOn(node: string): readonly SeenPod[] {
-    this.#comingTo ??= Map.groupBy(this.#assumed(), agentOfPod);
-    const coming = this.#comingTo.get(node)?.filter((pod) => !this.#isCached(pod)) ?? [];
+    this.#assumedByNode ??= Map.groupBy(this.#assumed(), agentOfPod);
+    const coming = this.#assumedByNode.get(node)?.filter((pod) => !this.#isCached(pod)) ?? [];
     const pods = [...this.#world.pods.byIndex('node', node), ...coming];
     return pods.filter((pod) => this.#isPresent(pod)).map(seenPodOf);
   }

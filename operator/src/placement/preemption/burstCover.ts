@@ -1,7 +1,6 @@
 /**
- * Work that is larger than its role's fair share could never run under that share. So it can get a
- * *burst*: a period in which the fair shares of other roles do not evict it. A burst covers one task,
- * or the minimum of a gang. `BurstCover` tells a search for victims which tasks and holds that are.
+ * During a burst, the fair shares of other roles do not evict the work. A burst covers one task, or the
+ * minimum of a gang. `BurstCover` tells a search for victims which tasks and holds are covered.
  *
  * Example: two equal roles share 64 GPUs, and a gang of role b needs 48. During its burst, role a
  * cannot reclaim the 16 GPUs beyond b's share.
@@ -32,7 +31,7 @@ type View = { index: TaskIndex; essentials?: Essentials; isGone?(task: TaskView)
 export const workloadUidOf = ({ jobUid, pod }: TaskView): string =>
   jobUid ?? pod.metadata.ownerReferences?.[0]?.uid ?? '';
 
-/** A burst matches all members of a gang in its role, or single tasks of at least its size. */
+/** The burst of a gang (`tasks` > 1) matches all members in its role. Any other matches tasks of at least its size. */
 const matchesBurst = (burst: Burst, role: string, size: Resources): boolean =>
   role === burst.role && (burst.tasks > 1 || fits(parseResources(burst.resources), size));
 

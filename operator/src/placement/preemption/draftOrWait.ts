@@ -19,7 +19,7 @@ import { Rights } from './rights.ts';
 import type { PreemptionState } from './state.ts';
 
 /**
- * Returns the provisional plans of `search`, except those that take a last resort for a guarantee although
+ * Returns the drafts of `search`, except those that take a last resort for a guarantee although
  * borrowed tasks will make room in time. A gang waits only if they make room for all its members.
  * Guarantees: no task is left out once it has waited for `afterMs` plus `minRunMs`.
  */
@@ -31,30 +31,32 @@ export function draftOrWait(
 ): Drafted {
   const drafted = search(wanted);
   const { drafts } = drafted;
-  const { times, whole } = wanted;
+  const { times } = wanted;
+  const isGang = wanted.whole !== undefined;
   const untilMs = endOfWait(state, group, wanted, drafted);
   if (times === undefined || untilMs === undefined || untilMs <= times.nowMs) return drafted;
   // Take back the drafts from the first last resort on, and see for how many waiting would help.
-  const firstInDoubt = whole ? 0 : drafts.findIndex(({ isLastResort }) => isLastResort);
-  const rest = drafts.slice(firstInDoubt);
-  undraft(state, rest);
-  const onlyBorrowed = { ...wanted, tasks: rest.length, isLastResort: false };
-  const later = search({
+  const firstInDoubt = isGang ? 0 : drafts.findIndex(({ isLastResort }) => isLastResort);
+  const inDoubt = drafts.slice(firstInDoubt);
+  undraft(state, inDoubt);
+  const onlyBorrowed = { ...wanted, tasks: inDoubt.length, isLastResort: false };
+  const { drafts: afterWait } = search({
     ...onlyBorrowed,
     times: { ...times, nowMs: untilMs },
     drained: 0,
     isOnlyForGuarantee: true,
     maxVisits: Number.POSITIVE_INFINITY,
-  }).drafts;
-  undraft(state, later);
-  // Restore the drafts of the tasks that would get no room by waiting.
-  redraft(state, rest.slice(0, rest.length - later.length));
-  if (later.length === 0) return drafted;
-  // A gang always says why it waits, and only a failed search has those causes.
-  const now = whole
+  });
+  undraft(state, afterWait);
+  // The last tasks wait, as many as would get room by that. The others get their drafts back.
+  const waiting = afterWait.length;
+  redraft(state, inDoubt.slice(0, inDoubt.length - waiting));
+  if (waiting === 0) return drafted;
+  // A gang must say why it waits. Only a failed search has those causes, so run one that fails.
+  const result = isGang
     ? search(onlyBorrowed)
-    : { ...drafted, drafts: drafts.slice(0, -later.length), noPlan: undefined };
-  return { ...now, changesAtMs: Math.min(now.changesAtMs, drafted.changesAtMs, untilMs) };
+    : { ...drafted, drafts: drafts.slice(0, -waiting), noPlan: undefined };
+  return { ...result, changesAtMs: Math.min(result.changesAtMs, drafted.changesAtMs, untilMs) };
 }
 
 /** Returns until when the guarantee's last resorts can be put off, or undefined if there are none. */

@@ -15,7 +15,7 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import { isServing } from './quorums.ts';
 import type { TaskIndex } from './taskIndex.ts';
 
-/** A class of equal tasks, and the account of shares (the *book*) of the pool in which they run. */
+/** A class of equal tasks, and the book of the pool in which they run. */
 interface ClassInBook {
   readonly book: ShareBook;
   readonly taskClass: TaskClass;

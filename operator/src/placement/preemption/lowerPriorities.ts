@@ -1,7 +1,7 @@
 /**
- * A task reclaims only if it fits into its role's guarantee beside the role's running tasks. Without
- * this file, a stream of small tasks of low priority could thus keep a large one from ever reclaiming.
- * One plan therefore preempts them by priority, and reclaims the rest for the guarantee.
+ * A task reclaims only if it fits into its role's guarantee beside the role's running tasks. So small
+ * tasks of low priority could keep a large task of their own role from ever reclaiming. This file makes
+ * one plan that preempts such tasks by priority, and reclaims the remaining room for the guarantee.
  *
  * Example: role b has a guarantee of 4 CPUs and runs two tasks of 1 CPU. Role a borrows the other 6
  * CPUs of the agent. A task of 3 CPUs and a higher priority preempts one task of b. It then fits
@@ -34,8 +34,8 @@ export function draftOverLowerPriorities(
   failed: Drafted,
 ): Drafted {
   const books = booksFor(state, group);
-  if (!books || group.gang || wanted.stopsNothing || Number.isFinite(failed.changesAtMs))
-    return failed;
+  const getsVictimsByWaiting = Number.isFinite(failed.changesAtMs);
+  if (!books || group.gang || wanted.stopsNothing || getsVictimsByWaiting) return failed;
   let { noPlan, changesAtMs } = failed;
   for (const step of searchSteps(state, group, { isLastResort: false }, agents)) {
     const { pool = wanted.pool, stopsNothing } = step.terms;
@@ -50,6 +50,9 @@ export function draftOverLowerPriorities(
   return { ...failed, noPlan, changesAtMs };
 }
 
+/** Makes `expectEnd` put a removed task back into the forecast. */
+const KEEPS_RUNNING = -1;
+
 const isGuaranteedAt = (level: Level): boolean => coverAt(level) === 'guaranteed';
 
 /** Preempts just enough lower priorities for the task to fit into a guarantee, and then reclaims. */
@@ -59,15 +62,7 @@ function draftInPool(
   wanted: Wanted,
   agents: readonly AllocatorAgent[],
 ): Drafted {
-  // Count the levels of the role tree at which the task fits into a guarantee. Remove all lower
-  // priorities, and then put back those that the task does not need to reach the same count.
-  const countLevels = () =>
-    new Rights(state, group, wanted).taker?.levels.filter(isGuaranteedAt).length;
-  const levelsBefore = countLevels();
-  const removed = removeLowerPriorities(state, group, wanted);
-  const levelsAfter = countLevels();
-  const gainsNothing = levelsAfter === levelsBefore;
-  const lower = keepNeeded(state, removed, () => gainsNothing || countLevels() === levelsAfter);
+  const lower = makeRoomInGuarantee(state, group, wanted);
   if (lower.length === 0) return NOTHING_DRAFTED;
   const found = draftOrWait(state, group, wanted, (terms) =>
     draftRoom(state, group, terms, agents),
@@ -75,14 +70,15 @@ function draftInPool(
   const [draft] = found.drafts;
   if (draft === undefined || lower.length + draft.victims.length > MAX_VICTIMS) {
     undraft(state, found.drafts);
-    for (const task of lower) expectEnd(state, task, -1);
+    for (const task of lower) expectEnd(state, task, KEEPS_RUNNING);
     return { ...found, drafts: [] };
   }
   // The search may have preempted further tasks of the role, so some of `lower` may stay after all.
+  // Test that with the task unplaced: it must still fit, and still have the right to reclaim.
   const { agent } = draft.placed;
   const reclaimed = draft.victims.filter((task) => isReclaim(found.rules.get(task)));
   state.forecast.unplace(draft.placed);
-  const needed = keepNeeded(state, lower, () => {
+  const needed = putBackNeedless(state, lower, () => {
     const { taker, isGuaranteed } = new Rights(state, group, { ...wanted, agent });
     const mayReclaim = ({ role }: TaskView) =>
       role === group.role ? isGuaranteed : taker && isGuaranteedAt(taker.levelTo(role));
@@ -93,6 +89,21 @@ function draftInPool(
   const rules = new Map(found.rules);
   for (const task of needed) rules.set(task, EVICTION_RULES.higherPriority);
   return { ...found, rules };
+}
+
+/** Removes and returns the lower priorities that keep the task out of a guarantee, at any level. */
+function makeRoomInGuarantee(state: PreemptionState, group: TaskGroup, wanted: Wanted) {
+  const countGuaranteedLevels = () =>
+    new Rights(state, group, wanted).taker?.levels.filter(isGuaranteedAt).length;
+  const withAll = countGuaranteedLevels();
+  const removed = removeLowerPriorities(state, group, wanted);
+  const withNone = countGuaranteedLevels();
+  const gainsNothing = withNone === withAll;
+  return putBackNeedless(
+    state,
+    removed,
+    () => gainsNothing || countGuaranteedLevels() === withNone,
+  );
 }
 
 /** Removes the pool's tasks that the group may preempt by priority, the least damaging first. */
@@ -119,10 +130,14 @@ function removeLowerPriorities(state: PreemptionState, group: TaskGroup, wanted:
 }
 
 /** Puts back each removed task, the last first, if `isEnough` still holds then. Returns the others. */
-function keepNeeded(state: PreemptionState, removed: readonly TaskView[], isEnough: () => boolean) {
+function putBackNeedless(
+  state: PreemptionState,
+  removed: readonly TaskView[],
+  isEnough: () => boolean,
+) {
   const needed: TaskView[] = [];
   for (const task of removed.toReversed()) {
-    expectEnd(state, task, -1);
+    expectEnd(state, task, KEEPS_RUNNING);
     if (isEnough()) continue;
     expectEnd(state, task);
     needed.unshift(task);

@@ -10,9 +10,8 @@
  *    without these tasks and the holds that yield. Preemption applies its own rules.
  *
  * All jobs share a snapshot that may be outdated. It serves only for step 1, and only if no successor
- * needs more than its old task frees. Otherwise the steps run on a current snapshot. That shows the room
- * that has just come free. It also has the room and the quota that other updates plan to use, because a
- * job assumes the holds of its successors in the same synchronous step in which it asks.
+ * needs more than its old task frees. Otherwise the steps run on a current snapshot, which shows the
+ * room that has just come free, and the holds that other updates have just made.
  *
  * Example: an agent with 4 CPUs runs `shop` (production, 2 CPUs) and two preemptible tasks with
  * 1 CPU each. A new image for `shop` passes step 1. An update to 3 CPUs fails steps 1 and 2, and
@@ -76,29 +75,31 @@ function findRoom(
   const { group, served, candidates } = request;
   const inPlace = roomInPlace(sources, request, decide);
   if (inPlace !== undefined) return inPlace;
-  // The simulation treats two sorts of holds as free:
-  // - The job's own holds whose victims have ended (`served`), or whose plans are not stored yet.
-  // - Once the victims have ended, other jobs' holds beside an old task in reserved room. Such a job
-  //   may await that room, and uses quota outside the reservation until the old task ends. If its
-  //   hold counted, each job would wait for the other for ever.
-  const isLeftOut = ({ heldFor, holder, isAssumed, agent }: Allocation) => {
+  const hasPreempted = served !== undefined;
+  const isIgnored = ({ heldFor, holder, isAssumed, agent }: Allocation) => {
+    // The job may use its own holds whose plans are not stored yet, or whose victims have ended.
     if (heldFor === group.jobKey) return holder && (isAssumed || served?.has(holder.instance));
-    return served && candidates.some((old) => old.agent === agent && !isEmpty(old.reserved));
+    // Another job's hold may await the reserved room of an old task, and uses quota outside the
+    // reservation until that task ends. If the hold counted, each job would wait for the other for ever.
+    return hasPreempted && candidates.some((old) => old.agent === agent && !isEmpty(old.reserved));
   };
-  const holds = new Set(holdsIn(sources.snapshot().snapshot).filter(isLeftOut));
-  const now = decide(simulateWithout(sources, group, { victims: [], holds }));
-  // `held` is the message that says why a successor has no room.
-  // If some successors have room, replace their old tasks now. The next reconcile tries the rest.
-  if (now.held === undefined || now.tasks.length > 0 || served) return now;
+  const ignoredHolds = new Set(holdsIn(sources.snapshot().snapshot).filter(isIgnored));
+
+  // Step 2. If only some successors have room, the next reconcile tries the rest.
+  const inFreeRoom = decide(simulateWithout(sources, group, { victims: [], holds: ignoredHolds }));
+  const { held: whyNoRoom } = inFreeRoom;
+  if (whyNoRoom === undefined || inFreeRoom.tasks.length > 0 || hasPreempted) return inFreeRoom;
+
+  // Step 3.
   const { plans, ending, yielding = [], whyNotMore } = askPreemption(sources, request);
-  const blocked = whyNotMore ? { ...now, held: `${now.held}; ${whyNotMore}` } : now;
+  const blocked = whyNotMore ? { ...inFreeRoom, held: `${whyNoRoom}; ${whyNotMore}` } : inFreeRoom;
   if (plans.size === 0) return blocked;
   const yields = ({ heldFor, holder }: Allocation) =>
     yielding.some(({ jobKey, instance }) => jobKey === heldFor && instance === holder?.instance);
-  const taken = new Set([...holds, ...holdsIn(sources.snapshot().snapshot).filter(yields)]);
-  const later = decide(simulateWithout(sources, group, { victims: ending, holds: taken }));
-  if (later.tasks.length === 0) return later;
-  const preempting = [...plans.keys()].slice(0, later.tasks.length);
+  const holds = new Set([...ignoredHolds, ...holdsIn(sources.snapshot().snapshot).filter(yields)]);
+  const afterEvictions = decide(simulateWithout(sources, group, { victims: ending, holds }));
+  if (afterEvictions.tasks.length === 0) return afterEvictions;
+  const preempting = [...plans.keys()].slice(0, afterEvictions.tasks.length);
   return whyNotMore ? { ...blocked, preempting } : { tasks: [], preempting };
 }
 
@@ -106,9 +107,9 @@ function findRoom(
 function roomInPlace(sources: ClusterSources, request: UpdateRequest, decide: Decide) {
   const { group, candidates, count, leaving, owed } = request;
   const tasks = candidates.slice(0, count);
-  // Skip step 1 if a successor needs more than its old task while earlier successors still wait. It
-  // could take their room. They may use any agent, and step 1 sees only a few agents.
-  if (leaving.length + owed > 0 && tasks.some((task) => needsMore(group, task))) return undefined;
+  // A larger successor could take the room of earlier ones, on agents that step 1 does not see.
+  const earlierSuccessorsWait = leaving.length + owed > 0;
+  if (earlierSuccessorsWait && tasks.some((task) => needsMore(group, task))) return undefined;
   if (request.dropped !== undefined) return undefined;
   const { snapshot } = sources.snapshot();
   const own = new Set(tasks.flatMap(({ agent }) => agentsById(snapshot.agents).get(agent) ?? []));

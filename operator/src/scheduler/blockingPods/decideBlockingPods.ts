@@ -67,10 +67,7 @@ const nameOf = (request: HoldRequest): string =>
 const isFirm = (hold: HoldRequest): boolean =>
   !isAssumed(hold) && ['nothing', 'guarantees'].includes(hold.purpose.yieldsTo);
 
-/**
- * Decides which blocking Pods to create and to delete. A hold needs a blocking Pod if `isFirm`
- * accepts the hold and one of `facts.rivals` could run on its node.
- */
+/** A hold needs a blocking Pod if it is firm, and one of `facts.rivals` could run on its node. */
 export function decideBlockingPods(facts: BlockingPodFacts): BlockingPodPlan {
   const { requests, rivals, nodeOf, existing, arrivingOn } = facts;
   const isContested = (agent: string): boolean => {

@@ -120,10 +120,7 @@ export class AnswerHistory {
     );
   }
 
-  /**
-   * Remembers room that the framework has `left`. A room that is no smaller and lasts as long
-   * replaces another.
-   */
+  /** Remembers room that the framework has `left`. A larger room that lasts as long replaces a smaller. */
   noteUnused(pool: string, left: Resources, refuseMs: number): void {
     const untilMs =
       this.#clock.nowMs() + Math.min(Math.max(refuseMs, REMEMBER.minMs), REMEMBER.maxMs);
@@ -160,7 +157,9 @@ export class AnswerHistory {
    * requested and left unused: otherwise each small launch would cost the victims of a large task.
    */
   noteNewPod(size: Resources, isInHeldRoom: boolean): void {
-    if (this.backOff === undefined || (this.#wasted && !justifies(size, this.#wasted))) return;
+    if (this.backOff === undefined) return;
+    const isTooSmall = this.#wasted !== undefined && !justifies(size, this.#wasted);
+    if (isTooSmall) return;
     // The framework has used the room of a further attempt, so the earlier attempts count no more.
     const hasPaidOff =
       isInHeldRoom && (hasGivenUpAnywhere(this.backOff) || this.#wasted !== undefined);

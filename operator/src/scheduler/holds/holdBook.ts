@@ -42,7 +42,7 @@ export interface HoldSource {
   addTo(book: HoldBook): void;
 }
 
-/** A pass's decision about a hold. A hold with live victims waits even if `state` is `usable`. */
+/** The *verdict*: a pass's decision about a hold. A hold with live victims waits even if `state` is `usable`. */
 export interface Decided {
   readonly state: HoldState;
   /**
@@ -56,7 +56,7 @@ export interface Decided {
 }
 
 interface HoldRules {
-  /** Changes whenever a verdict (a pass's decision about a hold) does, or a stored hold ends. */
+  /** Changes whenever a verdict does, or a stored hold ends. */
   readonly version: number;
   readonly verdictOn: (request: HoldRequest) => Decided;
   readonly figuresOf: (agent: string) => AgentFigures | undefined;
@@ -117,20 +117,21 @@ export class HoldBook {
   }
 
   /**
-   * Adds a waiting hold for the room that the instance's own hold does not keep. It adds nothing
-   * if that hold is whole.
+   * Adds a second hold for an instance whose first hold is partial or missing. It has the requested
+   * room less what the first keeps on the same agent, and always has the state `waiting`.
    */
   addBeside(request: HoldRequest): void {
-    const { hold: own } = this.#entries.get(holdKey(request)) ?? {};
-    if (own && isWhole(own)) return;
-    const isHere = own?.agent === request.agent && own.state !== 'idle';
-    const deferred = isHere ? own.resources : {};
-    const entry = this.#entryOf(request, { state: 'waiting', deferred });
+    const { hold: first } = this.#entries.get(holdKey(request)) ?? {};
+    if (first && isWhole(first)) return;
+    const isHere = first?.agent === request.agent && first.state !== 'idle';
+    const keptByFirst = isHere ? first.resources : {};
+    const entry = this.#entryOf(request, { state: 'waiting', deferred: keptByFirst });
     if (entry) this.#put({ ...entry, key: `${entry.key} beside` });
   }
 
   #entryOf(request: HoldRequest, given?: Decided): Entry | undefined {
-    if (this.#rules.maybeEnd(request)) return undefined;
+    const hasEnded = this.#rules.maybeEnd(request);
+    if (hasEnded) return undefined;
     const verdict = given ?? this.#rules.verdictOn(request);
     return this.table.row(request, [verdict.state, verdict.deferred], ({ topics }) => {
       const key = holdKey(request);
@@ -161,22 +162,23 @@ function holdOf(
 ): Hold {
   const { victims, id: _id, needs = request.resources, ...target } = request;
   const here = victims.filter(({ agent }) => agent === request.agent);
-  const used = subtract(resourcesOf(here), reservedForOthers(here, request, rules));
+  const usedByVictims = subtract(resourcesOf(here), reservedForOthers(here, request, rules));
   const borrowed = here.map(({ revocable }) => revocable);
   const state = stateOf(request, verdict);
   const isGrowing = request.purpose.covers === 'growing' && state !== 'usable';
-  const resources = subtract(request.resources, sumOf([used, deferred]));
+  const resources = subtract(request.resources, sumOf([usedByVictims, deferred]));
   // The quota that is set aside. A hold that yields only to guarantees gets the instance's full size.
   // Any other gets what it requests, which for a weaker hold is only the room that it has found.
   const promised = request.purpose.yieldsTo === 'guarantees' ? needs : request.resources;
   const { revocable = NO_RESOURCES } = request;
+  const needsPodSlot = here.length === 0 && !isGrowing;
   return {
     ...target,
     state,
     resources,
     promise: { resources: promised, revocable, replaces: victims.map(taskAllocation) },
     ...(request.revocable && { revocable: subtract(request.revocable, sumOf(borrowed)) }),
-    podSlots: here.length > 0 || isGrowing ? 0 : 1,
+    podSlots: needsPodSlot ? 1 : 0,
   };
 }
 

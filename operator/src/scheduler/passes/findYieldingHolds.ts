@@ -42,13 +42,14 @@ export function findYieldingHolds(
   const inPlaces = new Map(places.map(({ hold, placed }) => [holdKey(hold), placed]));
   const placedFor = (key: string) => state.placed.get(key) ?? inPlaces.get(key);
   const all = [...holds.requests(), ...places.map(({ hold }) => hold)];
-  const victims = terms.insteadOf?.map((victim) => ({
+  const hasOtherRoom = terms.insteadOf !== undefined;
+  const victims = (terms.insteadOf ?? []).map((victim) => ({
     rank: state.order.standingOf(victim),
     isSpare: !isEssential(state.forecast.essentials.judge(victim).grade),
   }));
   // With the group's plans in `state`, its role would seem to have its fair share already.
   const stateBeforePlans = lazy(() =>
-    victims && booksFor(state, group) ? gatherPreemption(tools, terms.imagined) : state,
+    hasOtherRoom && booksFor(state, group) ? gatherPreemption(tools, terms.imagined) : state,
   );
   const rightsByPool = new Map<string, Rights>();
   const yielding = all.filter((hold) => {
@@ -59,18 +60,17 @@ export function findYieldingHolds(
     const rights = entryOf(rightsByPool, pool, () =>
       rightsOf(stateBeforePlans(), group, { ...terms, pool }),
     );
-    // A victim matters more than the hold if it has a higher rank. At equal ranks, it matters more
-    // if it is essential, or if the hold is cheap to give up.
-    const someVictimMattersMore = victims?.some(({ rank, isSpare }) => {
-      const order = compareRanks(rank, held.group);
-      return order === 0 ? !isSpare || isCheap(tools, state, { hold, held }, rights) : order > 0;
+    const someVictimMattersMore = victims.some(({ rank, isSpare }) => {
+      const rankAboveHold = compareRanks(rank, held.group);
+      if (rankAboveHold !== 0) return rankAboveHold > 0;
+      return !isSpare || isCheap(tools, state, { hold, held }, rights);
     });
-    if (victims && !someVictimMattersMore) return false;
+    if (hasOtherRoom && !someVictimMattersMore) return false;
     // True if the holder's own role would otherwise lose an essential task.
-    const savesEssential = victims?.some(
+    const savesEssential = victims.some(
       ({ rank, isSpare }) => !isSpare && rank.role === held.group.role,
     );
-    // If the hold is for a successor, this is the task that it replaces.
+    // A hold for a successor has the task that it replaces among its victims.
     const oldTask = savesEssential
       ? undefined
       : hold.victims.find((task) => task.jobKey === hold.jobKey);
@@ -85,8 +85,8 @@ export function findYieldingHolds(
 }
 
 /**
- * Returns the instance for whose sake the room is held. A *move* takes running tasks to other agents,
- * to make room for a waiting instance. Until it stops a task, their new places serve only that instance.
+ * Returns the instance for whose sake the room is held. Until a move has stopped a task, the task's
+ * new place serves only the instance that waits for the move.
  */
 export const beneficiaryOf = (hold: HoldRequest) =>
   hold.purpose.isForWaiter && hold.movesFor ? hold.movesFor : hold;
@@ -103,8 +103,8 @@ const servesOwnMove = ({ world, workloads }: PlanTools, { movesFor }: HoldReques
   );
 
 /**
- * Large tasks and gangs accumulate room in *places*, as other tasks end. Returns the places that have
- * all their room, or soon will. Those of a gang that runs are left out, because they never yield.
+ * Returns the places of accumulations that have all their room, or soon will. Those of a gang that
+ * runs are left out, because they never yield.
  */
 export const completePlaces = ({ accumulated, forecast }: GatheredState) =>
   accumulated.accumulations
@@ -134,6 +134,7 @@ function isCheap(
  */
 function rightsOf(state: GatheredState, group: TaskGroup, terms: YieldTerms): Rights {
   const usual = new Rights(state, group, terms);
-  const isEnough = !usual.isGuaranteed || terms.insteadOf?.every((task) => usual.ruleFor(task));
-  return isEnough ? usual : new Rights(state, group, { ...terms, isLastResort: true });
+  if (!usual.isGuaranteed) return usual;
+  const hasOnlyUsualVictims = terms.insteadOf?.every((task) => usual.ruleFor(task));
+  return hasOnlyUsualVictims ? usual : new Rights(state, group, { ...terms, isLastResort: true });
 }

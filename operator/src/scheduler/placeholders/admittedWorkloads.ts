@@ -9,6 +9,7 @@ import type { Workload } from '../workload.ts';
 
 /** Maximum number of dry runs that one pass starts. */
 const MAX_CHECKS = 16;
+const NO_POD_ADMITTED = { limit: { pods: 0, failure: undefined }, charges: [] };
 
 interface Answer {
   readonly kind: 'admitted' | 'refused' | 'unanswered';
@@ -17,16 +18,13 @@ interface Answer {
 
 /**
  * Polls, by dry runs, whether the API server would admit the Pods of waiting workloads, and how many
- * fit in the ResourceQuotas. Mezzo asks an autoscaler for nodes, with *placeholder* Pods, only for
+ * fit in the ResourceQuotas. Mezzo asks an autoscaler for nodes, with placeholders, only for
  * Pods that could be created. Nothing else depends on these answers, so a refusal pauses no
  * preemption.
  */
 export class AdmittedWorkloads {
   readonly #options: AdmissionOptions;
-  /**
-   * Keyed by the workload and not by its template, so placeholders stay while a new template is
-   * checked.
-   */
+  /** Its `shape` is the workload's key, so that placeholders stay while a new template is checked. */
   readonly #cache: DryRunCache<Answer>;
   /** The free amount of each ResourceQuota entry at its last check, less the launches since. */
   readonly #free = new Map<string, number>();
@@ -42,10 +40,7 @@ export class AdmittedWorkloads {
     return kind === 'unanswered' ? undefined : kind === 'admitted';
   }
 
-  /**
-   * Returns what one Pod of the workload needs of each ResourceQuota entry, and how much of that is
-   * free.
-   */
+  /** Returns what one Pod of the workload needs of each ResourceQuota entry, and what is free. */
   chargesOf(key: string): readonly QuotaCharge[] {
     return (this.#answerOf(key)?.charges ?? []).map((charge) => ({
       ...charge,
@@ -58,16 +53,17 @@ export class AdmittedWorkloads {
       this.#free.set(charge.key, charge.free - charge.needed);
   }
 
-  /** Starts the checks that are due for the known and `wanted` workloads that still wait. */
+  /**
+   * Forgets the workloads that wait no more, and starts the checks that are due. A workload is checked
+   * if it has been checked before, or is `wanted`: it is about to get placeholders.
+   */
   refresh(waiting: readonly PendingTask[], wanted: readonly string[]): void {
     const { clock, log, workloads } = this.#options;
     const tasks = Map.groupBy(waiting, ({ group }) => group.jobKey);
-    const known = this.#cache.retain((key) => tasks.has(key));
-    const charges = known.flatMap((key) => this.#answerOf(key)?.charges ?? []);
-    const charged = new Set(charges.map(({ key }) => key));
-    for (const key of this.#free.keys()) if (!charged.has(key)) this.#free.delete(key);
+    const checkedBefore = this.#cache.retain((key) => tasks.has(key));
+    this.#keepQuotasOf(checkedBefore);
     const dueMs = (key: string): number => this.#cache.last({ shape: key })?.dueMs ?? 0;
-    const due = [...new Set([...wanted, ...known])]
+    const due = [...new Set([...wanted, ...checkedBefore])]
       .filter((key) => tasks.has(key) && dueMs(key) <= clock.monotonicMs())
       .sort((left, right) => dueMs(left) - dueMs(right))
       .flatMap((key) => workloads.get(key) ?? [])
@@ -76,6 +72,13 @@ export class AdmittedWorkloads {
       const check = (each: Workload) => this.#check(each, tasks.get(each.key) ?? []);
       this.#cache.inBackground(namespace, tryEach(own, check, MAX_CHECKS), log);
     }
+  }
+
+  /** Forgets the ResourceQuota entries that none of these workloads uses. */
+  #keepQuotasOf(workloadKeys: readonly string[]): void {
+    const charges = workloadKeys.flatMap((key) => this.#answerOf(key)?.charges ?? []);
+    const used = new Set(charges.map(({ key }) => key));
+    for (const entry of this.#free.keys()) if (!used.has(entry)) this.#free.delete(entry);
   }
 
   #answerOf(key: string): Answer | undefined {
@@ -87,7 +90,7 @@ export class AdmittedWorkloads {
     const wanted = Number.POSITIVE_INFINITY;
     const { limit, charges = [] } = demand
       ? await gatherAdmission(this.#options, workload, { demand, tasks, wanted })
-      : { limit: { pods: 0, failure: undefined } };
+      : NO_POD_ADMITTED;
     for (const { key, free } of charges) this.#free.set(key, free);
     // A lost request must not withdraw placeholders, or an autoscaler could give up their nodes.
     const answer: Answer = limit?.failure?.isUnanswered

@@ -1,7 +1,6 @@
 /**
  * Decides for how many waiting tasks Mezzo asks an autoscaler for nodes, and in which pools. Each
- * task gets one *placeholder* Pod. A new node must not be bought for a task that could not start on
- * it.
+ * task gets one placeholder. A new node must not be bought for a task that could not start on it.
  */
 
 import { countWhile } from '../../../../common/model/countWhile.ts';
@@ -45,10 +44,7 @@ export interface NodeDemand {
   readonly sinceMs?: number | undefined;
   /** The pools in which a node may come, the preferred one first. If unset, all are equal. */
   readonly pools?: readonly PoolChoice[];
-  /**
-   * Node requirements that keep new nodes out of crowded topology domains. A domain is crowded if
-   * it has too many tasks of the workload.
-   */
+  /** Keeps new nodes out of the topology domains that have too many tasks of the workload. */
   readonly excluded?: readonly NodeRequirement[];
 }
 
@@ -91,28 +87,32 @@ export function decideNodeDemand(
 ): readonly NodeDemand[] {
   const { quota, maxPods } = facts;
   const eligible: Applicant[] = [];
-  const taken = new Map<string, number>();
+  const takenOfResourceQuotas = new Map<string, number>();
   // Check only the roles' limits; `anywhere: 'none'` turns off the checks of guarantees. The tasks
   // would run on new nodes, so they take no room that is guaranteed to other roles.
   let use: Charged = { cluster: { ...quota, anywhere: 'none' }, pools: quota };
   for (const applicant of applicants) {
     if (eligible.length >= maxPods) break;
-    let charged = use;
-    const allowed = applicant.charges.map(({ key, free, needed }) =>
-      Math.max(0, Math.floor((free - (taken.get(key) ?? 0)) / needed)),
+    const podsInResourceQuotas = applicant.charges.map(({ key, free, needed }) =>
+      Math.max(0, Math.floor((free - (takenOfResourceQuotas.get(key) ?? 0)) / needed)),
     );
-    const demands = truncate(
-      applicant.demands.filter(({ group }) => canUseNewNode(group)),
-      Math.min(maxPods, ...allowed),
-    ).flatMap((demand) => {
-      const parts = withinLimits(demand, charged, { ...facts, minimum: applicant.minimum });
-      charged = parts.reduce((sum, part) => withDemand(sum, part, facts), charged);
-      return parts;
-    });
+    const servable = applicant.demands.filter(({ group }) => canUseNewNode(group));
+    const demands: NodeDemand[] = [];
+    // The applicant's charges count only if it gets its minimum.
+    let useWithApplicant = use;
+    for (const demand of truncate(servable, Math.min(maxPods, ...podsInResourceQuotas))) {
+      const { minimum } = applicant;
+      for (const part of withinLimits(demand, useWithApplicant, { ...facts, minimum })) {
+        demands.push(part);
+        useWithApplicant = withDemand(useWithApplicant, part, facts);
+      }
+    }
     if (sizeOf(demands) < applicant.minimum) continue;
-    use = charged;
-    for (const { key, needed } of applicant.charges)
-      taken.set(key, (taken.get(key) ?? 0) + needed * sizeOf(demands));
+    use = useWithApplicant;
+    for (const { key, needed } of applicant.charges) {
+      const taken = takenOfResourceQuotas.get(key) ?? 0;
+      takenOfResourceQuotas.set(key, taken + needed * sizeOf(demands));
+    }
     eligible.push({ ...applicant, demands });
   }
   return divideEvenly(eligible, maxPods);
@@ -145,8 +145,8 @@ function withinLimits(
   const hasPreference =
     choices.length > 1 || group.constraints.some(({ attribute }) => attribute === POOL_ATTRIBUTE);
   return decidePoolAsks(group, { choices, count, allowedIn, sinceMs, nowMs }).map((ask) => {
-    if (!hasPreference && ask.pools.length === choices[0]?.length)
-      return { ...demand, count: ask.count };
+    const takesAnyPool = !hasPreference && ask.pools.length === choices[0]?.length;
+    if (takesAnyPool) return { ...demand, count: ask.count };
     // The constraint keeps `decideHeldRoom` out of the other pools.
     const values = ask.pools.map(({ name }) => name);
     const rule = { attribute: POOL_ATTRIBUTE, operator: 'In', values } as const;

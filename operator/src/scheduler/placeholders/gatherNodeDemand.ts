@@ -35,13 +35,11 @@ export interface DemandSources extends Pick<SchedulerTools, 'world' | 'clock'> {
 }
 
 /**
- * Returns the tasks for which new nodes are needed. Each gets a *placeholder*, a Pod that makes an
- * autoscaler add a node. They come from three kinds of *applicant*: workloads with waiting tasks,
- * updates that cannot place their successors, and frameworks.
+ * Returns the tasks for which new nodes are needed. They come from three kinds of *applicant*:
+ * workloads with waiting tasks, updates that cannot place their successors, and frameworks.
  *
  * `decideNodeDemand` drops the tasks that limits would block anyway. `decideHeldRoom` adds
- * placeholders to fill the room that only looks free. With `isManagedOnly`, only the gated Pods in
- * `waiting` count.
+ * placeholders to fill the room that only looks free. With `isManagedOnly`, only guests apply.
  */
 export function gatherNodeDemand(
   sources: DemandSources,
@@ -59,11 +57,10 @@ export function gatherNodeDemand(
   const hasHold = (task: PendingTask) => heldOn(task) !== undefined;
   const rankOf = ({ demands }: Applicant) =>
     sources.askingOrder.rankOf(demands[0]?.group.jobKey ?? '');
+  const mayApply = (task: PendingTask) =>
+    !hasHold(task) && admitted.isAdmitted(task.group.jobKey) !== false;
   const applicants = [
-    ...workloadApplicants(
-      sources,
-      waiting.filter((task) => !hasHold(task) && admitted.isAdmitted(task.group.jobKey) !== false),
-    ),
+    ...workloadApplicants(sources, waiting.filter(mayApply)),
     ...(isManagedOnly ? [] : [...updateApplicants(sources), ...frameworkApplicants(sources, held)]),
   ].sort((left, right) => rankOf(left) - rankOf(right));
   if (applicants.length === 0) return [];
@@ -157,8 +154,8 @@ const updateApplicants = ({ scheduler, world }: DemandSources): readonly Applica
   }));
 
 /**
- * Returns the requested tasks that have no held room, and that a new node could serve. To a new
- * leader, an idle framework seems to want a task at first, which must not bring a node.
+ * Returns the requested tasks that have no held room, and that a new node could serve. There are none
+ * while a new leader still `awaitsDemand`, because even an idle framework then seems to want a task.
  */
 const frameworkApplicants = (
   { frameworks }: DemandSources,

@@ -1,26 +1,18 @@
 /**
  * Asks node autoscalers for nodes. An autoscaler reacts only to unschedulable Pods, but a waiting
- * task has no such Pod. This controller therefore creates a *placeholder* Pod for each task. The
- * placeholder has the task's size and placement rules, but never runs. Every second, a pass does
- * the following:
+ * task has no such Pod. So this controller creates a placeholder with the task's size and placement
+ * rules. Every second, it does the following:
  *
- * 1. `gatherNodeDemand` collects the waiting tasks that lack held room, the successors that
- *    updates cannot place, and the requests of frameworks.
- * 2. `decideNodeDemand` drops the tasks that a new node would not help, such as tasks that would
- *    exceed their role's limit. `decidePoolAsks` chooses the pools in which the others ask.
- * 3. `decideHeldRoom` adds extra placeholders. They fill room that the tasks may not use, because
- *    an autoscaler sees that room as free. `PerAgentRoom` enlarges the placeholders of tasks that
- *    `perAgent` jobs would keep off a new node.
- * 4. `placeholderPods` builds the wanted Pods. `PlaceholderWriter` deletes the surplus Pods,
- *    creates the missing Pods, and marks the new Pods as unschedulable.
- * 5. `AdmittedWorkloads` checks with dry runs that the API server would admit the real Pods. A
+ * 1. `gatherNodeDemand` finds the tasks that a new node would help.
+ * 2. `placeholderPods` builds the wanted Pods.
+ * 3. `PlaceholderWriter` deletes the surplus Pods, and creates the missing ones.
+ * 4. `AdmittedWorkloads` checks with dry runs that the API server would admit the real Pods. A
  *    workload gets no placeholder until it has been checked once.
  *
- * By default only the gated Pods of guests get placeholders (`isManagedOnly`), so that an autoscaler sees
- * what it saw without the gate. Those Pods exist, so step 5 is left out, and so are the extra
- * placeholders of step 3.
+ * By default only the gated Pods of guests get placeholders (`isManagedOnly`), so that an autoscaler
+ * sees what it saw without the gate. Those Pods exist, so step 4 is left out.
  *
- * Between passes, each launch deletes one placeholder of its workload (`handOver`).
+ * Between rounds, each launch deletes one placeholder of its workload (`handOver`).
  *
  * Example: ten tasks of 2 CPUs wait in a full cluster, and their role's limit leaves 12 CPUs. The
  * controller creates six placeholders. The autoscaler adds nodes for them, the scheduler launches
@@ -71,13 +63,13 @@ interface Options
   readonly settings: PlaceholderSettings;
   readonly scheduler: Pick<WorkloadScheduler, 'waiting' | 'heldUpdates'>;
   readonly podSets: { lackingNodes(): readonly PendingTask[] };
-  /** The managed Pods that have lost their gate without a node, or are losing it. */
+  /** The guests that have lost their gate without a node, or are losing it. */
   readonly unplaced: { list(): readonly Pod[] };
   /** False while a new leader does not know all waiting tasks yet. */
   readonly knowsWaiting: () => boolean;
 }
 
-const PASS_MS = 1_000;
+const ROUND_MS = 1_000;
 /** After a write of a placeholder fails, its workload gets no new placeholders for this long. */
 const RETRY_MS = 10_000;
 /** The time grows with the number of such workloads, because a policy may refuse every placeholder. */
@@ -106,9 +98,8 @@ export class PlaceholderController implements Controller {
   readonly #admitted: AdmittedWorkloads;
   readonly #paused: ExpiringCache<true>;
   /**
-   * The keys of the workloads and frameworks that have launched a task during the current pass. The
-   * pass creates no placeholders for these keys, because its count of their waiting tasks is
-   * outdated.
+   * The keys of the workloads and frameworks that have launched a task during the current round. The
+   * round creates no placeholders for them, because its count of their waiting tasks is outdated.
    */
   readonly #outdated = new Set<string>();
 
@@ -124,8 +115,8 @@ export class PlaceholderController implements Controller {
     // Log a failure instead of throwing it. The work queue would back off after an error, which
     // would delay the deletion of surplus placeholders.
     if (knowsWaiting())
-      await this.#pass().catch((error: unknown) => log.warn('placeholder pass failed', { error }));
-    return { kind: 'requeueAfter', delayMs: PASS_MS };
+      await this.#round().catch((error: unknown) => log.warn('placeholder pass failed', { error }));
+    return { kind: 'requeueAfter', delayMs: ROUND_MS };
   }
 
   /**
@@ -144,11 +135,11 @@ export class PlaceholderController implements Controller {
     const last = own.find((pod) => equal(podRequests(pod), podRequests(task))) ?? own[0];
     if (last === undefined) return;
     const { clock, log } = this.#options;
-    // A failed deletion is ignored here, because the next pass repeats it.
+    // A failed deletion is ignored here, because the next round repeats it.
     await within(clock, HAND_OVER_MS, this.#writer.withdraw(last).catch(logIfBug(log)));
   }
 
-  async #pass(): Promise<void> {
+  async #round(): Promise<void> {
     const { world, clock, settings, unplaced, frameworks } = this.#options;
     this.#outdated.clear();
     const all = this.#waiting();
@@ -203,8 +194,8 @@ export class PlaceholderController implements Controller {
     const { scheduler, world, podSets, settings } = this.#options;
     if (!settings.isManagedOnly) return scheduler.waiting();
     if (world.pods.byIndex('unboundGuest', 'gated').length === 0) return [];
-    const managed = scheduler.waiting().filter((task) => task.gatedUid || task.isExpected);
-    return [...managed, ...podSets.lackingNodes()];
+    const guests = scheduler.waiting().filter((task) => task.gatedUid || task.isExpected);
+    return [...guests, ...podSets.lackingNodes()];
   }
 
   /**
@@ -228,7 +219,7 @@ export class PlaceholderController implements Controller {
   }
 
   /**
-   * Creates the missing placeholders, but starts no further write after `PASS_MS`. The next pass
+   * Creates the missing placeholders, but starts no further write after `ROUND_MS`. The next round
    * decides again whether the remaining placeholders are still needed.
    */
   async #publish(missing: readonly Pod[]): Promise<void> {
@@ -239,7 +230,7 @@ export class PlaceholderController implements Controller {
         ? new OwnQuotas((await kube.list<ResourceQuota>(RESOURCE_QUOTAS, { namespace })).items)
         : undefined,
     );
-    const untilMs = clock.monotonicMs() + PASS_MS;
+    const untilMs = clock.monotonicMs() + ROUND_MS;
     const announced = new Set(this.#writer.list().map(ownerKeyOf));
     const publish = async (pod: Pod): Promise<void> => {
       const key = ownerKeyOf(pod);

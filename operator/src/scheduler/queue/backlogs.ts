@@ -58,10 +58,7 @@ export class Backlogs {
   readonly #options: Options;
   readonly #byKey = new Map<string, Backlog>();
   readonly #members = new Map<string, Member>();
-  /**
-   * The workloads that have left, and still wait. They may not return, or they could fill a front by
-   * turns.
-   */
+  /** The waiting workloads that have left. If they could return, they might fill a front by turns. */
   readonly #left = new Set<string>();
 
   constructor(options: Options) {
@@ -99,7 +96,8 @@ export class Backlogs {
     this.#remove(member);
     this.#left.add(key);
     this.#moveFront(member.backlog);
-    if (!wasBehind) return member.backlog.members[FRONT - 1];
+    const lastOfFront = member.backlog.members[FRONT - 1];
+    if (!wasBehind) return lastOfFront;
     // The workload is no longer behind a front, so it must be examined from now on.
     this.#options.onMove(member);
     return undefined;
@@ -162,7 +160,8 @@ export class Backlogs {
     else this.long.delete(backlog);
     for (const at of [FRONT - 1, FRONT]) {
       const member = members[at];
-      if (member && setBehind(member, at >= FRONT)) this.#options.onMove(member);
+      const hasMoved = member && setBehind(member, at >= FRONT);
+      if (hasMoved) this.#options.onMove(member);
     }
   }
 }

@@ -42,7 +42,8 @@ interface WaitFacts {
 
 /**
  * Decides which pools `fallbackSeconds` closes to a task now. Returns undefined if all are open.
- * Each step adds the longest time of its pools that may take the task, and whose limits allow it.
+ * The task waits at each step for the longest `fallbackSeconds` among the step's pools. Only those
+ * pools count that could run the task, and in which its role has quota.
  *
  * Example: the steps are `reserved` (60 s), `spot` (30 s) and `dear`. The task may use `spot` after
  * 60 s and `dear` after 90 s. While its role is at its limit in `reserved`, these are 0 s and 30 s.
@@ -64,8 +65,9 @@ export function decidePoolWait(group: TaskGroup, facts: WaitFacts): PoolWait | u
   );
   // The last possible step has nothing to fall back to, so the task does not wait for it.
   const last = possible.findLastIndex((step) => step.length > 0);
+  const withFallback = possible.slice(0, Math.max(0, last));
   let untilMs = sinceMs;
-  for (const [at, step] of possible.slice(0, Math.max(0, last)).entries()) {
+  for (const [at, step] of withFallback.entries()) {
     const awaited = step.filter((pool) => pool.fallbackMs > 0 && hasQuota(pool));
     untilMs += fallbackMsOf(awaited);
     if (awaited.length === 0 || nowMs >= untilMs) continue;

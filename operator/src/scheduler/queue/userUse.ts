@@ -56,7 +56,8 @@ export class UserUse {
   /** Reads the labels of a workload. Returns true if its user may have changed. */
   sync(key: string): boolean {
     const workload = this.#options.workloads.get(key);
-    const labels = workload && this.#labelKeyIn(workload.role) ? workload.labels : undefined;
+    const tellsUsersApart = workload && this.#userLabelIn(workload.role);
+    const labels = tellsUsersApart ? workload.labels : undefined;
     if (equalJson(labels, this.#labels.get(key))) return false;
     if (labels === undefined) this.#labels.delete(key);
     else this.#labels.set(key, labels);
@@ -85,7 +86,7 @@ export class UserUse {
     return accounts && { accounts, amounts: add(task.resources, task.revocable) };
   }
 
-  #labelKeyIn(role: RolePath): string | undefined {
+  #userLabelIn(role: RolePath): string | undefined {
     return userLabelOf(gatherRoles(this.#options.world).get(role));
   }
 
@@ -94,7 +95,7 @@ export class UserUse {
     labels: Workload['labels'],
     namespace?: string,
   ): UserAccounts | undefined {
-    const key = this.#labelKeyIn(role);
+    const key = this.#userLabelIn(role);
     if (key === undefined) return undefined;
     const user =
       ownValue(labels, key) ?? ownValue(this.#options.workloads.get(jobKey)?.labels, key) ?? '';

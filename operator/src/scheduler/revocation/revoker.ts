@@ -66,7 +66,7 @@ export class Revoker {
    * The nodes on which a borrower was being evicted at their last report. A report is an average
    * since the one before, so their next report still counts that borrower's CPU, even if it is gone.
    */
-  readonly #outdated = new Set<string>();
+  readonly #awaitsStaleReport = new Set<string>();
   /** Cached Pods whose eviction has begun. The entry ends when the cache gets a newer version. */
   readonly #chosen = new WeakSet<Pod>();
 
@@ -83,7 +83,7 @@ export class Revoker {
 
   /** Names the node's borrowers, for its node agent and its actuator. */
   borrowersOn(node: string): LendingAnswer['borrowers'] {
-    return this.#tasksOn(node)
+    return this.#borrowingOn(node)
       .slice(0, MAX_REPORTED_PODS)
       .map(({ pod, deleting, revocable }) => ({
         uid: pod.metadata.uid ?? '',
@@ -98,20 +98,21 @@ export class Revoker {
    */
   relieve(node: string): void {
     const { world, usage } = this.#options;
-    for (const name of this.#outdated) if (!world.nodes.get({ name })) this.#outdated.delete(name);
-    const isStopping = this.#tasksOn(node).some((task) => task.deleting || this.#isChosen(task));
-    const isEvicting = isStopping || this.#busy.has(`revocation ${node}`);
+    for (const name of this.#awaitsStaleReport)
+      if (!world.nodes.get({ name })) this.#awaitsStaleReport.delete(name);
+    const isEvicting =
+      this.#borrowingOn(node).some((task) => task.deleting || this.#isChosen(task)) ||
+      this.#busy.has(`revocation ${node}`);
     if (!isEvicting) {
-      const wasOutdated = this.#outdated.delete(node);
-      if (wasOutdated || usage.latest(node)?.isFirst) return;
+      const isStale = this.#awaitsStaleReport.has(node) || usage.latest(node)?.isFirst;
+      this.#awaitsStaleReport.delete(node);
+      if (isStale) return;
     }
-    this.#outdated.add(node);
+    this.#awaitsStaleReport.add(node);
     this.#begin('revocation', node, () => this.#revoke(node, { kind: 'idleCpu' }));
   }
 
-  /**
-   * Starts an action in the background, unless the same action is already running for this node.
-   */
+  /** Starts an action in the background, unless it is already running for this node. */
   #begin(what: string, node: string, run: () => Promise<void>): void {
     const key = `${what} ${node}`;
     if (this.#busy.has(key)) return;
@@ -129,7 +130,7 @@ export class Revoker {
   async #noteLimits(node: string): Promise<void> {
     const { kube, clock } = this.#options;
     const annotations = { [ANNOTATION.cpuLimited]: isoTime(clock.nowMs()) };
-    const checked = this.#tasksOn(node).filter(({ pod, jobKey }) => {
+    const checked = this.#borrowingOn(node).filter(({ pod, jobKey }) => {
       const isNoted = pod.metadata.annotations?.[ANNOTATION.cpuLimited] !== undefined;
       return jobKey !== undefined && pod.guest === undefined && hasHealthCheck(pod) && !isNoted;
     });
@@ -156,7 +157,7 @@ export class Revoker {
     return isEssential(essentials.judge(task).grade);
   }
 
-  #tasksOn(node: string): readonly TaskView[] {
+  #borrowingOn(node: string): readonly TaskView[] {
     return this.#options.world.pods
       .byIndex('borrowerOn', node)
       .filter(hasNode)
@@ -186,7 +187,7 @@ export class Revoker {
     const { log, world, recorder } = this.#options;
     const owner = this.#ownerOf(node, need);
     // Only an actuator can tell whether a BestEffort borrower disturbs an owner.
-    const borrowers = this.#tasksOn(node)
+    const borrowers = this.#borrowingOn(node)
       .filter(({ pod }) => need.kind !== 'idleCpu' || !isBestEffort(pod.spec))
       .map((task) => this.#withUsage(task));
     const needOfOwner = { ...need, owner };

@@ -32,7 +32,6 @@ export interface JudgedPlace {
   readonly rescind?: readonly OfferId[];
 }
 
-/** A large task or a gang for which Mezzo holds room as other tasks end. */
 export interface JudgedAccumulation extends Omit<Accumulation, 'places'> {
   /** What the first instance needs. If no instance is pending, `status.gathering` gives the size. */
   readonly group: TaskGroup;
@@ -77,22 +76,22 @@ export class AccumulatedPlaces {
   /**
    * Marks the room that these workloads are still accumulating as occupied, calls `decide`, and
    * removes the marks. So `decide` cannot give that room to other work. `held` is the room that has
-   * been accumulated so far. A workload with a burst (a permitted excess over its role's share)
-   * occupies its full size, so that it also gets the room that victims would leave.
+   * been accumulated so far. A workload with a burst occupies its full size, so that it also gets
+   * the room that victims would leave.
    */
   beside<T>(accumulations: readonly JudgedAccumulation[], decide: (held: Resources) => T): T {
     const forecast = this.#forecast;
     const held: Resources[] = [];
-    const placed = accumulations.flatMap(({ group: first, lacking }) =>
-      lacking.flatMap(({ hold, group = first }) => {
+    const placed: Placed[] = [];
+    for (const { group: first, lacking } of accumulations)
+      for (const { hold, group = first } of lacking) {
         const agent = forecast.agents.get(hold.agent);
-        if (agent === undefined) return [];
+        if (agent === undefined) continue;
         const free = min(hold.resources, forecast.hostFor(agent, group).resources);
         held.push(free);
         const resources = forecast.bursts.keepsRoomFor(group) ? hold.resources : free;
-        return forecast.place({ ...group, resources }, agent, { isWhole: false });
-      }),
-    );
+        placed.push(forecast.place({ ...group, resources }, agent, { isWhole: false }));
+      }
     forecast.visits += PLACE_VISITS * placed.length;
     const decision = decide(sumOf(held));
     for (const task of placed) forecast.unplace(task);
@@ -127,6 +126,21 @@ export class AccumulatedPlaces {
 
   /** Finds the state of each place, and leaves the instances that can start in the forecast. */
   #judge(accumulation: Accumulation, fallbackGroup: TaskGroup): JudgedAccumulation {
+    const forecast = this.#forecast;
+    const { places, placed, hasStarted } = this.#placeInstances(accumulation, fallbackGroup);
+    const [first] = places;
+    const group = first?.group ?? fallbackGroup;
+    const { name: pool } = poolOf(first && forecast.agents.get(first.hold.agent));
+    const lacking = places.filter(({ state, isIdle }) => state === 'short' || isIdle);
+    const isIncompleteGang = group.gang !== undefined && !hasStarted && lacking.length > 0;
+    for (const task of placed)
+      if (isIncompleteGang) forecast.unplace(task);
+      else this.#handovers.add(task, []);
+    return { ...accumulation, group, pool, places, lacking: isIncompleteGang ? places : lacking };
+  }
+
+  /** Tries each instance at its place. Those that fit and are not idle stay in the forecast, as `placed`. */
+  #placeInstances(accumulation: Accumulation, fallbackGroup: TaskGroup) {
     const { workload, places: holds } = accumulation;
     const forecast = this.#forecast;
     const groups = new Map(workload.pending.map(({ task }) => [task.instance, task.group]));
@@ -139,7 +153,7 @@ export class AccumulatedPlaces {
       hasStarted &&
       accumulation.record.phase === 'Starting' &&
       members < (workload.gang?.minCount ?? 0);
-    const expected = new Set(
+    const withoutPod = new Set(
       workload.pending.flatMap(({ task }) => (task.isExpected ? task.instance : [])),
     );
     const placed: Placed[] = [];
@@ -162,19 +176,13 @@ export class AccumulatedPlaces {
         const { awaitsTasks, rescind } = delayOn(forecast, group, agent, () =>
           handovers.allows(group, agent, hold.purpose),
         );
-        const isIdle = hasStarted && expected.has(hold.instance);
+        const isIdle = hasStarted && withoutPod.has(hold.instance);
         const task = forecast.place(group, agent);
         handovers.add(task, []);
         if (isIdle) idle.push(task);
         else placed.push(task);
-        places[at] = {
-          hold,
-          group,
-          state: awaitsTasks ? 'coming' : 'free',
-          isIdle,
-          placed: task,
-          rescind,
-        };
+        const state = awaitsTasks ? 'coming' : 'free';
+        places[at] = { hold, group, state, isIdle, placed: task, rescind };
         return true;
       },
     );
@@ -182,17 +190,9 @@ export class AccumulatedPlaces {
     // work could not get the room by preemption, because these members have no Pod to evict yet.
     for (const task of idle) forecast.unplace(task);
     for (const group of new Set(groups.values())) forecast.forget(group);
-    const group = places[0]?.group ?? fallbackGroup;
-    const { name: pool } = poolOf(holds[0] && forecast.agents.get(holds[0].agent));
-    const short = places.filter(({ state, isIdle }) => state === 'short' || isIdle);
-    const isForming = group.gang !== undefined && !hasStarted;
-    const staysInForecast = !isForming || short.length === 0;
-    for (const task of placed)
-      if (staysInForecast) this.#handovers.add(task, []);
-      else forecast.unplace(task);
-    return { ...accumulation, group, pool, places, lacking: staysInForecast ? short : places };
+    return { places, placed, hasStarted };
   }
 }
 
-/** The cost of placing and removing one hold. `Forecast.visits` explains the unit. */
+/** The visits that it costs to place and remove one hold. */
 const PLACE_VISITS = 10;

@@ -1,8 +1,7 @@
 /**
- * A *move* replaces a running task on another agent, to make room for a waiting workload, the
- * *waiter*. The waiter's status stores the move in a preemption record. In the phase `Intended` the
- * new room is held and prepared, and in the phase `Evicting` the old task is stopped.
- * `maySafelyStop` shows the three orders in which the old and the new task can take turns.
+ * Advances the moves that make room for a waiting workload, the *waiter*. The waiter's status stores
+ * them in preemption records. In the phase `Intended` the new room is held and prepared, and in the
+ * phase `Evicting` the old task is stopped. `maySafelyStop` shows the three orders of these steps.
  */
 
 import { parseTime } from '../../../../../common/model/timestamps.ts';
@@ -56,16 +55,18 @@ interface Failure {
  */
 export async function reviewMoves(tools: PlanTools, pass: Pass, waiter: Workload): Promise<void> {
   const open = openPreemptions(tools.workloads, waiter.key).filter(({ moves }) => moves);
-  const units = waiter.gang ? [open] : open.map((record) => [record]);
-  for (const records of units) {
-    const failure = records
+  const batches = waiter.gang ? [open] : open.map((record) => [record]);
+  for (const records of batches) {
+    let failure = records
       .flatMap((record) => record.moves?.map((move) => whyFailed(tools, record, move)))
       .find(Boolean);
-    const intended = records.filter(({ phase }) => phase === 'Intended');
-    if (failure === undefined) for (const record of intended) await announce(tools, waiter, record);
-    const cause = failure ?? (await maybeCommit(tools, pass, waiter, intended));
-    if (cause === undefined) continue;
-    const causes = new Map(records.map(({ instance }) => [instance, cause]));
+    if (failure === undefined) {
+      const intended = records.filter(({ phase }) => phase === 'Intended');
+      for (const record of intended) await announce(tools, waiter, record);
+      failure = await maybeBeginEvicting(tools, pass, waiter, intended);
+    }
+    if (failure === undefined) continue;
+    const causes = new Map(records.map(({ instance }) => [instance, failure]));
     await pass.call(abandon(tools, waiter.key, causes));
   }
 }
@@ -74,14 +75,15 @@ export async function reviewMoves(tools: PlanTools, pass: Pass, waiter: Workload
 function whyFailed(tools: PlanTools, record: Preemption, move: TaskMove): Failure | undefined {
   const { world, workloads, scheduler, clock } = tools;
   const old = oldTaskOf(world, move);
-  const next = newTaskOf(world, move);
+  const replacement = newTaskOf(world, move);
   const because = (cause: string) => `gets no capacity on ${record.agent}, because ${cause}`;
-  const hasNoRoom = tools.holds.hasEnded(moveKey(record, move)) && (!next || isLeaving(next));
+  const hasLostPlace =
+    tools.holds.hasEnded(moveKey(record, move)) && (!replacement || isLeaving(replacement));
   const lostPlace = {
     why: because(`the replacement of ${move.pod} was stopped or has lost its place`),
   };
   // Give up only while that still saves a task. Once all are stopping, the waiter may as well start.
-  if (hasNoRoom && record.phase === 'Evicting' && !liveVictims(world, record).every(isLeaving))
+  if (hasLostPlace && record.phase === 'Evicting' && !liveVictims(world, record).every(isLeaving))
     return lostPlace;
   // The remaining checks protect the old task, so they end when it stops.
   if (old === undefined || isLeaving(old)) return undefined;
@@ -91,24 +93,23 @@ function whyFailed(tools: PlanTools, record: Preemption, move: TaskMove): Failur
   });
   if (scheduler.rejectionOf(move.job) !== undefined) return failed('is refused by the API server');
   const workload = workloads.get(move.job);
-  if (workload && workload.isPendingKnown !== false && !workload.mobilityOf?.(old))
+  // A new leader cannot say what may move until it has reconciled the workload.
+  const isReconciled = workload !== undefined && workload.isPendingKnown !== false;
+  if (isReconciled && !workload.mobilityOf?.(old))
     return { why: because(`${move.pod} may no longer move`) };
-  if (
-    record.phase === 'Intended' &&
-    workload?.mobilityOf?.(old)?.group.spread &&
-    endsOnOneAgent(tools, move)
-  )
+  const mustStaySpread = record.phase === 'Intended' && workload?.mobilityOf?.(old)?.group.spread;
+  if (mustStaySpread && endsOnOneAgent(tools, move))
     return { why: because(`a move of ${move.pod} would now leave its service on a single node`) };
-  if (!next && hasNoRoom) return lostPlace;
-  if (next && isStoppedFromOutside(tools, next)) return lostPlace;
-  if (next && (next.terminal || isLeaving(next))) return failed('has ended or is being stopped');
-  if (clock.nowMs() < (timeOf(record.readyBy) ?? 0)) return undefined;
-  return move.order === 'StartFirst' && !isReady(next)
-    ? failed(`was not ready by ${record.readyBy}`)
-    : {
-        why: because(`${move.pod} could not be stopped safely by ${record.readyBy}`),
-        reason: REPLACEMENT_FAILED,
-      };
+  if (!replacement && hasLostPlace) return lostPlace;
+  if (replacement && isStoppedFromOutside(tools, replacement)) return lostPlace;
+  if (replacement && (replacement.terminal || isLeaving(replacement)))
+    return failed('has ended or is being stopped');
+  const isOverdue = clock.nowMs() >= (timeOf(record.readyBy) ?? 0);
+  if (!isOverdue) return undefined;
+  if (move.order === 'StartFirst' && !isReady(replacement))
+    return failed(`was not ready by ${record.readyBy}`);
+  const why = because(`${move.pod} could not be stopped safely by ${record.readyBy}`);
+  return { why, reason: REPLACEMENT_FAILED };
 }
 
 /** True if the task has lost its node or was stopped from outside, which is no fault of its workload. */
@@ -164,7 +165,7 @@ async function announce(
  * Returns a failure if a dry run is refused. Otherwise it has either advanced them, or a later pass
  * tries again.
  */
-async function maybeCommit(
+async function maybeBeginEvicting(
   tools: PlanTools,
   pass: Pass,
   waiter: Workload,
@@ -177,7 +178,8 @@ async function maybeCommit(
   if (tasks.length === 0 || tasks.length < records.length) return undefined;
   if (!records.every((record) => record.moves?.every((move) => isPrepared(tools, record, move))))
     return undefined;
-  if ((await pass.call(scheduler.admittedCount(waiter, tasks, 0))) < tasks.length)
+  const admitted = await pass.call(scheduler.admittedCount(waiter, tasks, 0));
+  if (admitted < tasks.length)
     return scheduler.rejectionOf(waiter.key) && { why: 'would be refused by the API server' };
   const moved = records.flatMap((record) => liveVictims(world, record));
   const failures: Failure[] = [];
@@ -187,12 +189,9 @@ async function maybeCommit(
   });
   await pass.call(asking);
   if (failures.length > 0) return failures[0];
-  if (hasAllHolds(pass, waiter, records))
-    await saveChanges(
-      tools,
-      waiter.key,
-      records.map((record) => ({ ...record, phase: 'Evicting' })),
-    );
+  if (!hasAllHolds(pass, waiter, records)) return undefined;
+  const evicting = records.map((record): Preemption => ({ ...record, phase: 'Evicting' }));
+  await saveChanges(tools, waiter.key, evicting);
   return undefined;
 }
 
