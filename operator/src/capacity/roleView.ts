@@ -14,10 +14,7 @@ export interface RoleView extends Sums {
   readonly guaranteed: Resources;
   readonly limit: Resources;
   readonly reserved: Resources;
-  /**
-   * Resources that count against the role's limit: tasks and reservations (used or not), but not
-   * offers.
-   */
+  /** What counts against the role's limit: tasks and reservations (used or not), but not offers. */
   readonly consumed: Resources;
   /** Resources that the role's jobs would free if they requested only as much as they need. */
   readonly saves: Resources;

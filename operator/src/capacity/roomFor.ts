@@ -50,18 +50,19 @@ export function freeParts(agent: AllocatorAgent, role: string, allocations: read
   const parts = charged
     .flatMap(({ reservedParts }) => reservedParts)
     .filter(({ reservation }) => reservation.volume?.shared !== true);
-  let unreserved = subtract(agent.total, sumOf(charged.map(({ resources }) => resources)));
+  let left = subtract(agent.total, sumOf(charged.map(({ resources }) => resources)));
   let reserved = NO_RESOURCES;
   for (const each of agent.reservations) {
     const used = parts
       .filter(({ reservation }) => reservation === each)
       .map(({ amount }) => amount);
-    const unused = min(unreserved, subtract(each.resources, sumOf(used)));
-    unreserved = subtract(unreserved, unused);
+    const unused = min(left, subtract(each.resources, sumOf(used)));
+    left = subtract(left, unused);
+    // The disk of a persistent volume is no room for jobs.
     if (each.volume === undefined && isAllocatableTo(each.role, role))
       reserved = add(reserved, unused);
   }
-  return { reserved, unreserved };
+  return { reserved, unreserved: left };
 }
 
 /**
@@ -77,6 +78,7 @@ export const totalFor = (
     total,
   ) ?? total;
 
+/** An offer can be rescinded, so its room does not count as taken. */
 export const isTaken = ({ kind }: Allocation): boolean => kind !== 'offer';
 
 /** Returns what `taken` leaves free on an agent. */
@@ -87,9 +89,7 @@ export const roomBeside = (agent: AllocatorAgent, taken: readonly Allocation[]):
   hasHolds: taken.some(({ kind }) => kind === 'hold'),
 });
 
-/**
- * Adds up the free resources that are not reserved, separately for untainted and tainted agents.
- */
+/** Adds up the free resources that are not reserved, separately for untainted and tainted agents. */
 export function freeOn(
   agents: readonly AllocatorAgent[],
   roomOn: (agent: AllocatorAgent) => Pick<AgentRoom, 'taken'>,

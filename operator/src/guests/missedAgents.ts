@@ -14,6 +14,13 @@ export const MISS_MS = 600_000;
 const MAX_SETS = 1_000;
 const MAX_AGENTS = 10_000;
 
+/** A miss of the chosen `agent`. `boundTo` is the agent whose accumulated room the guest took instead. */
+type Miss = {
+  readonly agent: string;
+  readonly isRepeated: boolean;
+  readonly boundTo?: string | undefined;
+};
+
 /**
  * A guest *misses* its agent if kube-scheduler binds it to another one, where it passes a limit and
  * is evicted, or where the kubelet rejects it. Its replacement would get the same agent again, whose
@@ -26,7 +33,7 @@ const MAX_AGENTS = 10_000;
  */
 export class MissedAgents {
   readonly #clock: Clock;
-  readonly #bySet: ExpiringCache<ExpiringCache<{ agent: string; isAvoided: () => boolean }>>;
+  readonly #bySet: ExpiringCache<ExpiringCache<Miss>>;
   readonly #accumulatesOn: (agent: string) => boolean;
 
   constructor(clock: Clock, holds: () => readonly Hold[]) {
@@ -40,15 +47,12 @@ export class MissedAgents {
   add({ jobKey = '', agent }: TaskView, boundTo?: string): void {
     const misses = this.#bySet.get(jobKey) ?? new ExpiringCache(this.#clock, MAX_AGENTS);
     const isRepeated = misses.get(agent) !== undefined;
-    const isAvoided = () => (boundTo === undefined ? isRepeated : this.#accumulatesOn(boundTo));
-    misses.set(boundTo ? `${agent}/${boundTo}` : agent, { agent, isAvoided }, MISS_MS);
+    const key = boundTo ? `${agent}/${boundTo}` : agent;
+    misses.set(key, { agent, isRepeated, boundTo }, MISS_MS);
     this.#bySet.set(jobKey, misses, MISS_MS);
   }
 
-  /**
-   * Adds a miss if another agent than the chosen one has just rejected the guest, or lost
-   * accumulated room to it.
-   */
+  /** Adds a miss if another agent than the chosen one has just rejected the guest, or lost accumulated room to it. */
   addIfMissed(previous: Pod, pod: Pod): void {
     const chosen = pod.guest && pod.metadata.annotations?.[ANNOTATION.agent];
     if (!chosen || chosen === NO_AGENT || chosen === pod.spec.nodeName) return;
@@ -63,7 +67,10 @@ export class MissedAgents {
   /** Returns the rule that keeps a PodSet from the agents that it avoids, if there are any. */
   ruleFor(key: string): PlacementConstraint | undefined {
     const misses = this.#bySet.get(key)?.values() ?? [];
-    const values = misses.flatMap(({ agent, isAvoided }) => (isAvoided() ? agent : []));
+    const values = misses.flatMap(({ agent, isRepeated, boundTo }) => {
+      const isAvoided = boundTo === undefined ? isRepeated : this.#accumulatesOn(boundTo);
+      return isAvoided ? agent : [];
+    });
     if (values.length === 0) return undefined;
     return { attribute: 'hostname', operator: 'NotIn', values, isMissed: true };
   }

@@ -40,10 +40,7 @@ const FITTING_PATIENCE_MS = 10_000;
 /** A Pod is reported once another scheduler has not bound it for this long. */
 export const OTHER_SCHEDULER_MS = 10_000;
 
-/**
- * Well-known programs wait at least this long for a Pod to start, so an earlier deletion is no
- * time-out.
- */
+/** Well-known programs wait at least this long for a Pod to start, so an earlier deletion is no time-out. */
 const MIN_START_TIMEOUT_MS = 60_000;
 
 const MAX_EQUAL_EVENTS = 50;
@@ -53,7 +50,7 @@ const MAX_EQUAL_EVENTS = 50;
  * refuses all its Pods, and all revocable Pods wait while no node lends, however many they are. So
  * only the first ones get the event. `mezzo job why` reads the reason of the others from the PodSet.
  */
-function withEvents(pods: readonly GuestPod[]): readonly GuestPod[] {
+function podsToNotify(pods: readonly GuestPod[]): readonly GuestPod[] {
   const { fault, tier } = pods[0]?.guest ?? {};
   return fault !== undefined || tier === 'revocable' ? pods.slice(0, MAX_EQUAL_EVENTS) : pods;
 }
@@ -62,8 +59,7 @@ function withEvents(pods: readonly GuestPod[]): readonly GuestPod[] {
 export class PodSetReports {
   readonly events: PodEvents;
   readonly #options: Options;
-  /** When a launch was last seen under way. */
-  #busyAtMs = Number.NEGATIVE_INFINITY;
+  #lastLaunchingMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: Options) {
     this.#options = options;
@@ -81,20 +77,26 @@ export class PodSetReports {
     const [oldest] = queue.entries.values();
     if (oldest === undefined) return undefined;
     const nowMs = clock.nowMs();
-    if (coming().length > 0) this.#busyAtMs = nowMs;
-    const isOverdue = nowMs - Math.max(oldest.seenMs, this.#busyAtMs) >= FITTING_PATIENCE_MS;
+    const isLaunching = coming().length > 0;
+    if (isLaunching) this.#lastLaunchingMs = nowMs;
+    const reportsFitting =
+      nowMs - Math.max(oldest.seenMs, this.#lastLaunchingMs) >= FITTING_PATIENCE_MS;
     const rejection = scheduler.rejectionOf(queue.key);
     const mergeMs = isAsked ? 0 : pace.mergeMs(queue.key);
     const all = explainGated({ ...this.#options, rejection, status, nowMs, mergeMs }, queue);
-    const reported = all.filter(({ fits }) => fits !== true || isOverdue);
-    const dueMs = reported.flatMap((explanation) =>
-      withEvents(explanation.pods).map((pod) => this.events.report(pod, explanation)),
-    );
-    if (reported[0] === undefined) {
+    const reported = all.filter(({ fits }) => fits !== true || reportsFitting);
+    const [first] = reported;
+    if (first === undefined) {
       pace.noteChange(queue.key);
       return undefined;
     }
-    const { reason, message, causes, heldBack, pods } = reported[0];
+    let nextEventMs = Number.POSITIVE_INFINITY;
+    for (const explanation of reported)
+      for (const pod of podsToNotify(explanation.pods)) {
+        const repeatAfterMs = this.events.report(pod, explanation);
+        nextEventMs = Math.min(nextEventMs, repeatAfterMs);
+      }
+    const { reason, message, causes, heldBack, pods } = first;
     // The status has one reason, so it names a Pod unless the reason holds for the whole owner.
     const isGeneral =
       reported.every((report) => report.message === message) &&
@@ -111,7 +113,7 @@ export class PodSetReports {
     };
     const explained = reported.reduce((sum, each) => sum + each.pods.length, 0);
     const isLasting = explained === queue.entries.size && reported.every((each) => each.isLasting);
-    const lastsMs = isLasting ? dueMs.reduce((first, ms) => Math.min(first, ms)) : undefined;
+    const lastsMs = isLasting ? nextEventMs : undefined;
     return { reason, pending, lastsMs };
   }
 
@@ -169,7 +171,7 @@ export class PodSetReports {
       if (guest.fault === undefined) continue;
       const fault = withNearestRoles(world, metadata.namespace ?? '', guest.fault);
       const message = `the Pod counts as production in role \`${guest.role}\`, because ${fault.message}`;
-      for (const pod of withEvents(pods)) this.events.report(pod, { ...fault, message });
+      for (const pod of podsToNotify(pods)) this.events.report(pod, { ...fault, message });
     }
     for (const pod of members.staying) {
       const why = whyUnreadable(pod);

@@ -25,8 +25,8 @@ export const isRefusal = ({ metadata }: PodSetObject): boolean =>
   metadata.labels?.[REFUSES] !== undefined;
 
 /**
- * Returns the refusal for a Pod's controller; undefined if there is none. That controller owns the
- * refusal, so Kubernetes deletes the two together.
+ * Returns the refusal for a Pod's controller; undefined for a Pod without one. The controller owns
+ * the refusal, so Kubernetes deletes the two together.
  */
 export function refusalFor(pod: GuestPod, answer: string): PodSetObject | undefined {
   const owner = controllerOf(pod);
@@ -44,7 +44,7 @@ export function refusalFor(pod: GuestPod, answer: string): PodSetObject | undefi
   return { ...object, metadata };
 }
 
-interface Held {
+interface Made {
   readonly sinceMs: number;
   readonly isNeeded: (ageMs: number) => boolean;
 }
@@ -52,25 +52,25 @@ interface Held {
 /** The refusals that this leader has made. It deletes all others. */
 export class Refusals {
   readonly #options: GuestTools;
-  readonly #held = new Map<string, Held>();
+  readonly #made = new Map<string, Made>();
 
   constructor(options: GuestTools) {
     this.#options = options;
   }
 
   get size(): number {
-    return this.#held.size;
+    return this.#made.size;
   }
 
   sinceMs({ metadata }: PodSetObject): number | undefined {
-    return this.#held.get(cacheKey(metadata))?.sinceMs;
+    return this.#made.get(cacheKey(metadata))?.sinceMs;
   }
 
   /** Stores a refusal, unless it exists. A failure is only logged: it must not delay an eviction. */
-  async hold(refusal: PodSetObject, isNeeded: Held['isNeeded']): Promise<void> {
+  async hold(refusal: PodSetObject, isNeeded: Made['isNeeded']): Promise<void> {
     const { world, kube, clock, log } = this.#options;
     const key = cacheKey(refusal.metadata);
-    this.#held.set(key, { sinceMs: this.sinceMs(refusal) ?? clock.nowMs(), isNeeded });
+    this.#made.set(key, { sinceMs: this.sinceMs(refusal) ?? clock.nowMs(), isNeeded });
     if (world.podSets.get(refusal.metadata) !== undefined) return;
     const message = refusal.metadata.annotations?.[ANSWER] ?? '';
     const ready = { type: 'Ready', status: 'False', reason: 'QuotaExceeded', message } as const;
@@ -87,11 +87,11 @@ export class Refusals {
   /** Deletes the refusals that are no longer needed. */
   async lift(): Promise<void> {
     const { world, kube, clock } = this.#options;
-    for (const [key, { sinceMs, isNeeded }] of this.#held)
-      if (!isNeeded(clock.nowMs() - sinceMs)) this.#held.delete(key);
-    const unheld = world.podSets
+    for (const [key, { sinceMs, isNeeded }] of this.#made)
+      if (!isNeeded(clock.nowMs() - sinceMs)) this.#made.delete(key);
+    const obsolete = world.podSets
       .list()
       .filter((object) => isRefusal(object) && this.sinceMs(object) === undefined);
-    await tryEach(unheld, (object) => deletePodSet(kube, object));
+    await tryEach(obsolete, (object) => deletePodSet(kube, object));
   }
 }

@@ -23,6 +23,7 @@ const noRetriesByGang = ({ guest }: Pod) => guest?.reading?.member?.hasNoRetries
 const isOfJobOrGang = (pod: Pod): boolean =>
   pod.guest !== undefined &&
   (noRetriesByGang(pod) !== undefined || controllerOf(pod)?.kind === BATCH_JOBS.kind);
+/** `isEvictable` implies a node, also for a Pod that Mezzo has not admitted. */
 const isPlaced = (pod: Pod): boolean =>
   isOfJobOrGang(pod) &&
   isLive(pod) &&
@@ -32,9 +33,8 @@ const factsOf = (pod: Pod) => `${pod.guest?.set} ${noRetriesByGang(pod)}`;
 
 /**
  * Finds out whether the owner of a PodSet allows no second try, as with `backoffLimit: 0`, and sets
- * `Workload.hasNoRetries`. Preemption evicts such Pods after other spare ones. The owners of gangs
- * are read anyway. A leader reads each Job once, when one of its Pods has a node, and also records
- * its time limits.
+ * `Workload.hasNoRetries`. Preemption evicts such Pods after other spare ones. A gang's Pods carry
+ * the answer. A Job is read once, when one of its Pods has a node, and its time limits are noted too.
  */
 export function createRetryReader({ world, kube, workloads }: Options): Controller {
   const byJobUid = new BoundedMap<string, boolean>(MAX_JOBS);
@@ -55,7 +55,8 @@ export function createRetryReader({ world, kube, workloads }: Options): Controll
         if (event.kind === 'deleted') return pods.filter(isOfJobOrGang).flatMap(podSetKeysOf);
         const placed = pods.filter(isPlaced);
         // A change matters if it places or ends the Pod, or changes its PodSet or its gang's answer.
-        const isSame = placed.length === 2 && new Set(placed.map(factsOf)).size === 1;
+        const staysPlaced = placed.length === 2;
+        const isSame = staysPlaced && new Set(placed.map(factsOf)).size === 1;
         return isSame ? [] : placed.flatMap(podSetKeysOf);
       }),
     ],

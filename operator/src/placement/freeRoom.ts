@@ -21,9 +21,8 @@ export interface FreeRoom extends Pick<ClusterRoom, 'free' | 'tainted'> {
   /** Says for each agent which of the two sums includes it. `none` means neither. */
   readonly backings: ReadonlyMap<AgentId, Backing>;
   /**
-   * The quota checks use this `Backing` for a task that has no agent yet. It is the most lenient
-   * value among the agents that can be offered. So a veto with this value applies to all those
-   * agents.
+   * The `Backing` that the checks assume for a task that has no agent yet. A veto must then hold on
+   * every agent, so this is the lenient `none` if the task might go to a tainted one.
    */
   readonly anywhere: Backing;
   /** The sum that a task without an agent reduces. Default: `untainted`. */
@@ -34,7 +33,7 @@ export interface FreeRoom extends Pick<ClusterRoom, 'free' | 'tainted'> {
 export const freeRoomOf = memoizeInKey((snapshot: AllocatorSnapshot): FreeRoom => {
   const { agents, roles, sums } = snapshot;
   const free = sums?.totals().free ?? freeOn(agents, clusterFigures(snapshot).roomOn);
-  const { excessFor, backings, anywhere } = groupsOf(agents);
+  const { excessFor, backings, anywhere } = backingFactsOf(agents);
   return {
     backings,
     anywhere,
@@ -53,15 +52,15 @@ export function freeRoomIn(
   const free = sums
     ? totalsIn(sums.totals(), pool).free
     : freeOn(agents, clusterFigures(snapshot).roomOn);
-  const { excessFor, hasUntainted } = groupsOf(agents);
+  const { excessFor, hasUntainted } = backingFactsOf(agents);
   const tainted = { free: free.tainted, excess: excessFor(rolesIn(roles, pool)) };
   return { free: free.untainted, tainted, usual: hasUntainted ? 'untainted' : 'tainted' };
 }
 
-/** `excessFor` returns by how much the roles' guarantees exceed the capacity of the untainted agents. */
-const groupsOf = memoize((agents: readonly AllocatorAgent[]) => {
+const backingFactsOf = memoize((agents: readonly AllocatorAgent[]) => {
   const hasTainted = agents.some((agent) => isOffered(agent) && !agent.schedulable);
   return {
+    /** By how much the roles' guarantees exceed the capacity of the untainted agents. */
     excessFor: memoize((roles: AllocatorSnapshot['roles']) => excessGuarantees({ agents, roles })),
     backings: new Map(agents.map((agent) => [agent.id, freeBackingOf(agent)])),
     hasUntainted: agents.some((agent) => freeBackingOf(agent) === 'untainted'),
@@ -69,10 +68,7 @@ const groupsOf = memoize((agents: readonly AllocatorAgent[]) => {
   } as const;
 });
 
-/**
- * Returns the fields of a `FreeRoom` that change when a task takes or releases `amounts` on an
- * agent. Pass `by = 1` to take and `by = -1` to release.
- */
+/** Returns the fields that change when a task takes (`by = 1`) or releases (-1) `amounts` on an agent. */
 export function freeAfter(
   { free = NO_RESOURCES, tainted, backings, usual = 'untainted' }: Partial<FreeRoom>,
   agent: AgentId | undefined,

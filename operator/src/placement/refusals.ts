@@ -29,10 +29,7 @@ const MAX_REFUSALS = 3;
 const reasonOf = ({ pod: { status } }: TaskView): string | undefined =>
   podFailureOf(status?.reason, status?.message) === 'refused' ? status?.reason : undefined;
 
-/**
- * Returns the agents that refused any of a job's `tasks`. A refusal is remembered as long as the
- * dead Pod exists.
- */
+/** Returns the agents that refused any of a job's `tasks`. A refusal lasts as long as the dead Pod. */
 export function refusalsOf(
   tasks: readonly TaskView[],
   nowMs: number,

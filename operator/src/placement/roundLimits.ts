@@ -17,15 +17,15 @@ const NO_INSTANCE = -1;
 
 /**
  * Checks the quota limits for a *round*, in which the scheduler places several tasks and launches them
- * at the end. A task must fit beside the running tasks, the tasks placed so far, and the *promises*:
- * quota that the ledger keeps for other waiting tasks. So the launcher will refuse no placed task.
+ * at the end. A task must fit beside the running tasks, the tasks placed so far, and the promises
+ * to other waiting tasks. So the launcher will refuse no placed task.
  */
 export class RoundLimits {
   /** The tasks that the round has placed. They are launched at its end. */
   readonly placed: Charge[] = [];
   readonly #use: LimitUse;
   readonly #ledger: () => QuotaLedger;
-  readonly #served: () => ReadonlySet<string>;
+  readonly #readyHolds: () => ReadonlySet<string>;
   readonly #promised = lazy(
     () =>
       new Set(
@@ -33,13 +33,13 @@ export class RoundLimits {
       ),
   );
 
-  /** `served` are the holds in which a task can start now. */
+  /** `readyHolds` are the holds in which a task can start now. */
   constructor(
     { limits, ledger }: { readonly limits: LimitUse; readonly ledger: () => QuotaLedger },
-    served: ReadonlySet<Hold>,
+    readyHolds: ReadonlySet<Hold>,
   ) {
     this.#ledger = ledger;
-    this.#served = lazy(() => new Set(Array.from(served, holdKey)));
+    this.#readyHolds = lazy(() => new Set(Array.from(readyHolds, holdKey)));
     this.#use = {
       roles: limits.roles,
       used: (limit) => add(limits.used(limit), totalChargeOf(this.placed, limit)),
@@ -63,20 +63,24 @@ export class RoundLimits {
     charge: Charge,
     { hold, isOnHeldAgent }: { readonly hold: Hold | undefined; readonly isOnHeldAgent: boolean },
   ): boolean {
-    const kept = (limit: Limit) => keptFrom(entriesUnder(this.#ledger(), limit), group, instance);
-    const isServedInJob = ({
+    const keptForOthers = (limit: Limit) =>
+      keptFrom(entriesUnder(this.#ledger(), limit), group, instance);
+    const isReadyInSameJob = ({
       jobKey,
       instance: other = NO_INSTANCE,
     }: LedgerEntry | Hold): boolean =>
-      jobKey === group.jobKey && this.#served().has(holdKey({ jobKey, instance: other }));
+      jobKey === group.jobKey && this.#readyHolds().has(holdKey({ jobKey, instance: other }));
     const startsInHold =
-      hold && isOnHeldAgent && isServedInJob(hold) && fits(group.resources, hold.resources);
+      hold && isOnHeldAgent && isReadyInSameJob(hold) && fits(group.resources, hold.resources);
     const partToLeave = (entry: LedgerEntry): Resources => {
       if (!startsInHold) return entry.promised;
-      const startsTogether = group.gang !== undefined && isServedInJob(entry);
+      const startsTogether = group.gang !== undefined && isReadyInSameJob(entry);
       return startsTogether ? entry.promised : entry.inherited;
     };
     const task = { ...charge, inherits: hold?.inherits };
-    return !findOverrun(this.#use, task, (limit) => promisedIn(kept(limit), limit, partToLeave));
+    const overrun = findOverrun(this.#use, task, (limit) =>
+      promisedIn(keptForOthers(limit), limit, partToLeave),
+    );
+    return !overrun;
   }
 }

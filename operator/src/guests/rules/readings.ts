@@ -1,6 +1,9 @@
 // A guest's queue, priority or gang can depend on its owner or its PodGroup, which Mezzo does not
 // cache. A *reading* is what Mezzo has read of them for one Pod. This file says which Pods need
-// one. A reading with `isRead: false` asks for the read, and the Pod keeps its gate until then.
+// one. The field `isRead` of a reading has three states:
+// - unset: the reading only names the owner, and nothing needs to be read;
+// - false: the owner must be read, and the Pod keeps its gate until then;
+// - true: the read is done.
 
 import type { Guest, GuestOwner, OwnerReading } from '../../../../common/model/guest.ts';
 import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
@@ -27,8 +30,9 @@ export function enabledGangOwnerOf(
   gangsOf: readonly string[] = [],
 ): GuestOwner | undefined {
   const owner = gangsOf.length === 0 ? undefined : gangOwnerOf(pod);
-  const isEnabled = owner && gangsOf.includes(owner.kind === 'RayJob' ? 'RayCluster' : owner.kind);
-  return isEnabled ? owner : undefined;
+  if (owner === undefined) return undefined;
+  const kindInSetting = owner.kind === 'RayJob' ? 'RayCluster' : owner.kind;
+  return gangsOf.includes(kindInSetting) ? owner : undefined;
 }
 
 /** True if the Pod may be a child: its controller may be owned by a Pod that declares children. */
@@ -40,18 +44,22 @@ export function decideReading(pod: Pod, facts: ReadingFacts): OwnerReading | und
   const { reading } = facts;
   const gangOwner = enabledGangOwnerOf(pod, facts.gangsOf);
   if (gangOwner) {
-    // Without `isRead`, the reading only names the owner, and nothing is read.
-    if (!needsGangOwner(pod, facts) && reading?.error === undefined) return { of: gangOwner };
+    const mustRead = needsGangOwner(pod, facts) || reading?.error !== undefined;
+    if (!mustRead) return { of: gangOwner };
     // A member that has succeeded counts towards its gang, so the owner is read for an ended Pod too.
-    return reading?.isRead === undefined ? { of: gangOwner, isRead: false } : reading;
+    const isRequested = reading?.isRead !== undefined;
+    return isRequested ? reading : { of: gangOwner, isRead: false };
   }
-  const isNeeded =
-    needsPodGroup(pod) ||
-    ((needsOwnerLabels(pod, facts) || waitsInQueue(pod, facts)) &&
-      readableOwnerOf(pod) !== undefined) ||
-    (mayDescend(pod) && facts.hasParents?.() === true);
-  if (!isNeeded || (hasEnded(pod) && !reading?.isRead)) return undefined;
+  if (!needsReading(pod, facts)) return undefined;
+  if (hasEnded(pod) && !reading?.isRead) return undefined;
   return reading ?? { of: guestOwnerOf(pod), isRead: false };
+}
+
+function needsReading(pod: Pod, facts: ReadingFacts): boolean {
+  if (needsPodGroup(pod)) return true;
+  const ownerMaySetTerms = needsOwnerLabels(pod, facts) || waitsInQueue(pod, facts);
+  if (ownerMaySetTerms && readableOwnerOf(pod) !== undefined) return true;
+  return mayDescend(pod) && facts.hasParents?.() === true;
 }
 
 /**

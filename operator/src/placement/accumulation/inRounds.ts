@@ -10,10 +10,11 @@ export function inRounds<Item>(
   items: readonly Item[],
   tryPlace: (item: Item, round: number) => boolean,
 ): void {
+  const mayRetry = Boolean(placement?.spread.length || gang?.parts);
   let left = items;
   for (let round = 0; ; round += 1) {
     const failed = left.filter((item) => !tryPlace(item, round));
-    if (failed.length === left.length || !(placement?.spread.length || gang?.parts)) return;
+    if (failed.length === left.length || !mayRetry) return;
     left = failed;
   }
 }

@@ -98,8 +98,10 @@ export function pinUnplaced(
   const objects = world.pools.list();
   const usable = usablePools(world, pod, group);
   const pools = [...usable.keys()].filter(isSafe).flatMap((name) => poolNamed(objects, name) ?? []);
+  // Take the first pool whose pin agrees with the Pod's own rules.
   for (const { name, selector } of poolsToTry(pools, group.constraints)) {
-    const pin = pinFor(sources, pod, { group, labels: usable.get(name) ?? selector, isSafe });
+    const labels = usable.get(name) ?? selector;
+    const pin = pinFor(sources, pod, { group, labels, isSafe });
     if (pin.length === 0) return pod;
     if (!contradicts(pod, pin)) return withPin(pod, pin);
   }
@@ -115,19 +117,19 @@ function usablePools(
   pod: Pod,
   group: TaskGroup,
 ): ReadonlyMap<string, PinInput['labels'] | undefined> {
-  const nodes = possiblePools(world, group);
-  if (nodes.size > 0)
-    return new Map([...nodes].map(([name, node]) => [name, node.metadata.labels]));
+  const nodeByPool = possiblePools(world, group);
+  if (nodeByPool.size > 0)
+    return new Map([...nodeByPool].map(([name, node]) => [name, node.metadata.labels]));
   const objects = world.pools.list();
   const names = pod.guest?.pools ?? [
     DEFAULT_POOL.name,
     ...objects.map(({ metadata }) => metadata.name),
   ];
+  const futureNodes = names
+    .flatMap((name) => poolNamed(objects, name) ?? [])
+    .flatMap(({ selector }) => labelsWithin(pod, objects, selector));
   return new Map(
-    names
-      .flatMap((name) => poolNamed(objects, name) ?? [])
-      .flatMap(({ selector }) => labelsWithin(pod, objects, selector))
-      .map((labels) => [(poolForLabels(objects, labels) ?? DEFAULT_POOL).name, labels]),
+    futureNodes.map((labels) => [(poolForLabels(objects, labels) ?? DEFAULT_POOL).name, labels]),
   );
 }
 

@@ -48,10 +48,7 @@ export class Anchors {
     if (placement?.podAffinity.length) this.#withAffinity[method](planned);
   }
 
-  /**
-   * Whether a search for the group's victims must check for anchors. It must if the group has Pod
-   * affinity or spread rules, or if any planned task has Pod affinity.
-   */
+  /** Whether a search for the group's victims must check for anchors. */
   mayExistFor(group: TaskGroup): boolean {
     return this.#withAffinity.size > 0 || followsPods(group);
   }

@@ -1,8 +1,5 @@
-/**
- * Places the members of a gang in free room (`draftFreeRoom`), and ranks agents and domains for that.
- * A *draft* is the provisional plan for one task. *Blame* counts against an agent on which the job's
- * Pods have failed.
- */
+// Places the members of a gang in free room (`draftFreeRoom`), and ranks agents and domains for that.
+// *Blame* counts against an agent on which the job's Pods have failed.
 
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { byOrder, poolOf } from '../../../../common/model/pools.ts';
@@ -11,25 +8,29 @@ import { blameOn } from '../failures.ts';
 import { leftOver } from '../jobPlaces.ts';
 import { stepRank } from '../poolSteps.ts';
 import { type AgentObstacle, obstacleOn } from './agentObstacle.ts';
-import { compareDamage, sortAgents, sortByRank } from './damage.ts';
+import { compareDamage as compareRanks, sortAgents, sortByRank } from './damage.ts';
 import type { Forecast } from './forecast.ts';
 import type { Draft } from './spareVictims.ts';
 
 /** Agents on which a gang could run together, such as those of one pool or zone. */
 export type Domain = readonly AllocatorAgent[];
 
+/** The visits that it costs to try one agent in one round of `fill`. */
+const AGENT_VISITS = 4;
+
 /** Returns the position of the agent's pool in the order in which the group prefers pools. */
 export const stepOf = (group: TaskGroup, agent: AllocatorAgent | undefined): number =>
   stepRank(poolOf(agent), group);
 
 /** Returns the criteria by which a group prefers an agent. The first difference decides; less is better. */
-export const preferenceFor = (forecast: Forecast, group: TaskGroup, agent: AllocatorAgent) => [
-  stepOf(group, agent),
-  -(forecast.contextOf(group).rules?.nodePoints(agent.id) ?? 0),
-  blameOn(forecast.contextOf(group), agent.id),
-  forecast.unusedDevicesOn(agent.id, group),
-  -forecast.reservedPartOn(agent, group),
-];
+export function preferenceFor(forecast: Forecast, group: TaskGroup, agent: AllocatorAgent) {
+  const poolPosition = stepOf(group, agent);
+  const affinityScore = forecast.contextOf(group).rules?.nodePoints(agent.id) ?? 0;
+  const blame = blameOn(forecast.contextOf(group), agent.id);
+  const unusedDevices = forecast.unusedDevicesOn(agent.id, group);
+  const reservedPart = forecast.reservedPartOn(agent, group);
+  return [poolPosition, -affinityScore, blame, unusedDevices, -reservedPart];
+}
 
 /** Returns the highest `blameOn` in a domain. */
 export function blameIn(forecast: Forecast, group: TaskGroup, agents: Domain): number {
@@ -47,7 +48,7 @@ export function inPoolOrder(
   const rankOf = (agents: Domain) =>
     agents
       .map((agent) => preferenceFor(forecast, group, agent))
-      .reduce((best, rank) => (compareDamage(rank, best) < 0 ? rank : best));
+      .reduce((best, rank) => (compareRanks(rank, best) < 0 ? rank : best));
   const byPool = (left: Domain, right: Domain) => byOrder(poolOf(left[0]), poolOf(right[0]));
   return sortByRank(domains, (all) => [...rankOf(all), blameIn(forecast, group, all)], byPool);
 }
@@ -68,15 +69,16 @@ export function draftFreeRoom(
   count: number,
   agents: readonly AllocatorAgent[],
 ): FreeRoomDrafts {
-  const rankOf = (agent: AllocatorAgent): readonly number[] => [
-    ...preferenceFor(forecast, group, agent),
-    Number(forecast.leavingFrom(agent.id).length > 0),
-    ...forecast.deviceFitOn(agent, group),
-    leftOver(forecast.hostFor(agent, group), group),
-  ];
+  const rankOf = (agent: AllocatorAgent): readonly number[] => {
+    const preference = preferenceFor(forecast, group, agent);
+    const awaitsEndingTasks = forecast.leavingFrom(agent.id).length > 0 ? 1 : 0;
+    const deviceFit = forecast.deviceFitOn(agent, group);
+    const roomLeft = leftOver(forecast.hostFor(agent, group), group);
+    return [...preference, awaitsEndingTasks, ...deviceFit, roomLeft];
+  };
   const ranked = sortAgents(agents, rankOf);
   // An agent is *plain* unless the gang would leave its scarce devices, such as GPUs, unused, or has
-  // failed there. The first round fills the plain agents, and any agent that ranks above all of them.
+  // failed there. The plain agents, and any that ranks above all of them, are filled before the rest.
   const isPlain = (agent: AllocatorAgent): boolean =>
     forecast.unusedDevicesOn(agent.id, group) + blameOn(forecast.contextOf(group), agent.id) === 0;
   const firstPlain = ranked.findIndex(isPlain);
@@ -104,7 +106,10 @@ function fillReserved(
   return drafts;
 }
 
-/** Fills the agents in their order. A group that spreads moves on once an agent has one of its tasks. */
+/**
+ * Fills the agents in their order, in rounds, until a round places nothing. A service that spreads
+ * puts only one task on each agent in a round.
+ */
 function fill(
   forecast: Forecast,
   group: TaskGroup,
@@ -114,26 +119,33 @@ function fill(
   let remaining = agents;
   const obstacles = new Map<AllocatorAgent, AgentObstacle>();
   const drafts = group.spread === true ? [] : fillReserved(forecast, group, count, agents);
-  /** Places tasks on the agent, and returns whether a later round may place more there. */
-  const fillAgent = (agent: AllocatorAgent): boolean => {
+  const fillAgent = (agent: AllocatorAgent): 'mayTakeMore' | 'full' => {
     while (drafts.length < count) {
       const obstacle = obstacleOn(forecast, group, agent);
       if (obstacle !== undefined) {
         obstacles.set(agent, obstacle);
         // A rule for a topology domain, such as a spread, may pass once tasks are placed elsewhere.
-        return typeof obstacle.reach === 'object';
+        const isOfDomain = obstacle.reach !== 'agent' && obstacle.reach !== 'cluster';
+        return isOfDomain ? 'mayTakeMore' : 'full';
       }
       drafts.push({ placed: forecast.place(group, agent), victims: [] });
-      // A packed service leaves an agent with room only to give its last task a second agent.
-      const mayLeave = drafts.length === count - 1 || !forecast.isPackedService(group);
-      if (mayLeave && forecast.crowdingOn(group, agent.id) > 0) break;
+      // A service that needs GPUs or other scarce devices packs its tasks. Only its last one spreads.
+      const isLastNext = drafts.length === count - 1;
+      const maySpread = isLastNext || !forecast.isPackedService(group);
+      const hasCrowdedAgent = maySpread && forecast.crowdingOn(group, agent.id) > 0;
+      if (hasCrowdedAgent) break;
     }
-    return true;
+    return 'mayTakeMore';
   };
   while (drafts.length < count) {
     const placedBefore = drafts.length;
-    forecast.visits += 4 * remaining.length;
-    remaining = remaining.filter(fillAgent);
+    forecast.visits += AGENT_VISITS * remaining.length;
+    const forNextRound: AllocatorAgent[] = [];
+    for (const agent of remaining) {
+      const outcome = fillAgent(agent);
+      if (outcome === 'mayTakeMore') forNextRound.push(agent);
+    }
+    remaining = forNextRound;
     if (drafts.length === placedBefore) break;
   }
   return { drafts, obstacles };

@@ -8,9 +8,8 @@ import type { TaskKind } from './taskIndex.ts';
 /** A rough classification of the agents, which decides the order of the search for victims. */
 export interface Screening {
   /**
-   * The agents to examine first. An agent is listed if it may have room without victims. It is also
-   * listed if its resource sums in `TaskIndex` are unreliable. The sums are unreliable if the agent
-   * has reservations, or if the forecast has added or removed tasks there.
+   * The agents to examine first: those that may have room without victims, and those whose sums in
+   * `TaskIndex` are unreliable, because they have reservations or the forecast has changed them.
    */
   readonly first: readonly AllocatorAgent[];
   /**
@@ -19,15 +18,9 @@ export interface Screening {
    * first.
    */
   readonly rest: () => Iterable<AllocatorAgent>;
-  /**
-   * For each resource, the number of agents that would still have too little of that resource after
-   * all possible victims were stopped.
-   */
+  /** For each resource, the number of agents that would lack it even without all possible victims. */
   readonly lacking: ReadonlyMap<string, number>;
-  /**
-   * A subset of the agents counted in `lacking`. Each runs a possible victim of the same tier as
-   * the waiting task.
-   */
+  /** The agents counted in `lacking` that run a possible victim of the waiting task's own tier. */
   readonly short: readonly AllocatorAgent[];
 }
 
@@ -57,7 +50,7 @@ export function screenAgents(
   const inTier = amountsIn(rights.kindsInTier());
   const revocable = amountsIn(rights.reclaimedBorrowers());
   const limited = limitOf === undefined ? [] : rights.kinds(limitOf);
-  const underLimit = index.agentsWith(limited, agents.length);
+  const runsLimited = index.agentsWith(limited, agents.length);
   const lacking = new Map<string, number>();
   const first: AllocatorAgent[] = [];
   const short: AllocatorAgent[] = [];
@@ -66,31 +59,34 @@ export function screenAgents(
   const byCount = new Map<number, AllocatorAgent[]>();
   for (const agent of agents) {
     const stock = index.stockOn(agent.id);
-    // The estimated number of victims, and a resource of which too little can be freed.
-    let count = 0;
+    let victims = 0;
+    let needsOwnTier = false;
+    // A resource of which too little can be freed.
     let scarce: string | undefined;
     for (const name in group.resources) {
       const missing =
         amountOf(group.resources, name) + amountOf(stock.used, name) - amountOf(agent.total, name);
       if (missing <= 0) continue;
-      const beyondLower = missing - amountOf(takesLower ? stock.lower : revocable(stock), name);
-      if (beyondLower <= 0)
-        count = Math.max(count, Math.ceil(missing / amountOf(stock.largest, name)));
-      else if (beyondLower <= amountOf(inTier(stock), name)) count = Number.POSITIVE_INFINITY;
+      const ofLowerTiers = amountOf(takesLower ? stock.lower : revocable(stock), name);
+      if (missing <= ofLowerTiers)
+        victims = Math.max(victims, Math.ceil(missing / amountOf(stock.largest, name)));
+      else if (missing - ofLowerTiers <= amountOf(inTier(stock), name)) needsOwnTier = true;
       else scarce ??= name;
     }
-    if (forecast.isChanged(agent.id) || agent.reservations.length > 0 || agent.withheld)
-      first.push(agent);
+    const areSumsUnreliable =
+      forecast.isChanged(agent.id) || agent.reservations.length > 0 || agent.withheld;
+    if (areSumsUnreliable) first.push(agent);
     else if (scarce !== undefined) {
       lacking.set(scarce, (lacking.get(scarce) ?? 0) + 1);
       if (!isEmpty(inTier(stock))) short.push(agent);
-    } else if (!Number.isFinite(count)) last.push(agent);
-    else if (count === 0) first.push(agent);
+    } else if (needsOwnTier || !Number.isFinite(victims)) last.push(agent);
+    else if (victims === 0) first.push(agent);
     else {
-      if (limited.length > 0 && !underLimit(agent.id)) count += 1;
-      const alike = byCount.get(count);
+      const needsVictimElsewhere = limited.length > 0 && !runsLimited(agent.id);
+      if (needsVictimElsewhere) victims += 1;
+      const alike = byCount.get(victims);
       if (alike) alike.push(agent);
-      else byCount.set(count, [agent]);
+      else byCount.set(victims, [agent]);
     }
   }
   return { first, lacking, short, rest: () => inOrder(state, byCount, last) };

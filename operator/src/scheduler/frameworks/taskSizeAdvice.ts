@@ -37,8 +37,7 @@ export function withAdvice(
   if (!demand.isSilent || !(isReclaimOn || spec.tier === 'production'))
     return stored && conditions.filter((other) => other !== stored);
   const histories = demand.rolesWantedSince(nowMs - SUPPRESS_MS).map(demand.historyOf);
-  // The advice names the last task's size. Update it only in a pause of the launches, not after each
-  // one.
+  // The advice names the last task's size. Update it only in a pause, not after each launch.
   const isSettled = histories.every(({ launchedAtMs }) => launchedAtMs <= nowMs - SUPPRESS_MS);
   if (histories.length === 0 || (stored && !isSettled)) return undefined;
   const message = adviseTaskSize(histories.find(({ lastTask }) => lastTask)?.lastTask);

@@ -30,10 +30,7 @@ export class TemplateClaims {
     this.#sources = sources;
   }
 
-  /**
-   * Returns no rules for a template without claims, and undefined while its claims are unread or
-   * unusable.
-   */
+  /** Returns no rules for a template without claims, and undefined while its claims are unread or unusable. */
   rulesOf(template: string | undefined): Rules | undefined {
     return this.#entries.has(template) ? this.#entries.get(template)?.rules : [];
   }

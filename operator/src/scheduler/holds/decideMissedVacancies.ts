@@ -1,8 +1,5 @@
-/**
- * When a Deployment deletes a Pod, Mezzo holds its room, a *vacancy*, for the Pod that replaces it.
- * If no operator ran at that moment, the vacancy was missed. A new leader guesses such vacancies
- * here.
- */
+// If a guest was deleted while no operator ran, nobody held its vacancy. A new leader guesses such
+// missed vacancies here.
 
 import type { AgentId } from '../../../../common/model/ids.ts';
 import {
@@ -53,16 +50,18 @@ const ROLLOUT_STEP_MS = 60_000;
 const MAX_MISSED = 200;
 
 /** Returns the waiting Pods that probably replace a Pod which ended while no operator ran. */
-function successorsIn(service: WaitingService, awayFromMs: number): readonly Pod[] {
+function successorsIn(service: WaitingService, operatorStoppedMs: number): readonly Pod[] {
   const { waiting, lastSuccessionMs, lastPreemptedMs, placed, vacancies } = service;
-  const sinceMs = awayFromMs - MARGIN_MS;
+  const sinceMs = operatorStoppedMs - MARGIN_MS;
   // A recently preempted service gets no vacancy, because the freed room is for the preemptor. A
   // service with several waiting Pods and no placed Pod is probably new, so it had no old Pods.
   if (lastPreemptedMs >= sinceMs || (placed === undefined && waiting.length > 1)) return [];
   const isRollingOut = lastSuccessionMs >= sinceMs - ROLLOUT_STEP_MS;
-  return waiting
-    .filter(({ metadata }) => isRollingOut || (timeOf(metadata.creationTimestamp) ?? 0) >= sinceMs)
-    .slice(vacancies);
+  const likely = waiting.filter(
+    ({ metadata }) => isRollingOut || (timeOf(metadata.creationTimestamp) ?? 0) >= sinceMs,
+  );
+  // Each known vacancy already serves one of them.
+  return likely.slice(vacancies);
 }
 
 /**
@@ -86,17 +85,18 @@ function withRevisionOf(old: Pod, task: TaskView): TaskView {
 export function decideMissedVacancies(
   services: readonly WaitingService[],
   free: () => { readonly agents: readonly FreeAgent[]; readonly quota: QuotaUse },
-  awayFromMs: number,
+  operatorStoppedMs: number,
 ): readonly TaskView[] {
   const pods = services.flatMap((service) =>
-    successorsIn(service, awayFromMs).map((pod) => ({ pod, service })),
+    successorsIn(service, operatorStoppedMs).map((pod) => ({ pod, service })),
   );
   if (pods.length === 0) return [];
   const { agents, quota: before } = free();
   let quota = before;
   const room = new Map(agents.map((agent) => [agent, agent.free]));
   const cpusOf = (agent: FreeAgent): number => amountOf(room.get(agent) ?? {}, 'cpus');
-  return pods.slice(0, MAX_MISSED).flatMap(({ pod, service }) => {
+  const successors: TaskView[] = [];
+  for (const { pod, service } of pods.slice(0, MAX_MISSED)) {
     const own = taskViewOf(pod);
     const hasRoom = [...room.values()].some((left) => fits(own.resources, left));
     const task = hasRoom || !service.placed ? own : withRevisionOf(service.placed, own);
@@ -107,14 +107,17 @@ export function decideMissedVacancies(
       const isListed = pod.guest?.pools?.includes(pool) !== false;
       return isListed && !(known && quotaVeto(quota, { ...request, agent: known }));
     };
+    // The old Pod probably ran on the suitable agent that has the most free CPU.
     const agent = [...room]
       .filter(([, left]) => fits(task.resources, left))
       .flatMap(([each]) => (nodeFaultFor(seenPodOf(pod).placement, each.node) ? [] : each))
       .sort((left, right) => cpusOf(right) - cpusOf(left))
       .find(mayRunIn);
-    if (agent === undefined || quotaVeto(quota, request)) return [];
-    quota = withTask(quota, { ...task, agent: agent.id }, 1);
+    if (agent === undefined || quotaVeto(quota, request)) continue;
+    const successor = { ...task, agent: agent.id };
+    quota = withTask(quota, successor, 1);
     room.set(agent, subtract(room.get(agent) ?? {}, task.resources));
-    return { ...task, agent: agent.id };
-  });
+    successors.push(successor);
+  }
+  return successors;
 }

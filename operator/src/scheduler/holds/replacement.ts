@@ -1,8 +1,7 @@
 /**
- * When a task of a service stops, Mezzo keeps its room and its quota for its successor. A
- * `Replacement` is the leader's record of that, from the stop of the *old task* until the successor
- * has a Pod. `decideReplacement.ts` changes the record, and `decideSuccessorHold.ts` derives the
- * hold.
+ * A `Replacement` is the leader's record of the room and quota that it keeps for a successor, from the
+ * stop of the *old task* until the successor has a Pod. `decideReplacement.ts` changes the record, and
+ * `decideSuccessorHold.ts` derives the hold.
  */
 
 import type { PromisedStart } from '../../capacity/quotaLedger.ts';

@@ -44,10 +44,7 @@ const SAFETY_MS = 300_000;
  */
 const RECOUNT_RATE = { rooms: 2_000, agents: 20_000 } as const;
 const MAX_SHAPES = 20_000;
-/**
- * The most readers of one workload. A PodSet reports on no more groups, and a job's old templates
- * drop out.
- */
+/** The most readers of one workload. A PodSet reports on no more groups; a job's old templates drop out. */
 const MAX_GROUPS = 20;
 
 interface Options
@@ -78,10 +75,11 @@ interface Findings {
   readonly figures: Map<Obstacle | undefined, Figures>;
 }
 
-/** A group whose workload has reported `shown`. The last pass has found `found`. */
 interface Reader {
   readonly group: TaskGroup;
+  /** The obstacle that the group's workload has reported. */
   readonly shown: Obstacle | undefined;
+  /** The obstacle that the last `wake` has found. */
   found: Obstacle | undefined;
   countedAtMs?: number;
 }
@@ -149,7 +147,8 @@ export class Obstacles {
     const { allocation, clock } = this.#options;
     // Ports are read from the present Pods, which an older snapshot would contradict.
     const hasPorts = groupPlacement(group).hostPorts.length > 0;
-    if (hasPorts || this.#refreshedInCycle !== allocation.cycles()) this.refresh();
+    const needsNewSnapshot = hasPorts || this.#refreshedInCycle !== allocation.cycles();
+    if (needsNewSnapshot) this.refresh();
     else this.#sources = { ...this.sources, nowMs: clock.nowMs() };
     const obstacle = this.obstacleOf(group);
     const reader: Reader = { group, shown: obstacle, found: obstacle };
@@ -181,10 +180,7 @@ export class Obstacles {
     return Math.max(0, ...readers.map(({ countedAtMs = 0 }) => countedAtMs));
   }
 
-  /**
-   * Forgets the workloads that no longer wait, and the expired findings. `#byShape` has the oldest
-   * first.
-   */
+  /** Forgets the workloads that no longer wait, and the expired findings, which come first in `#byShape`. */
   prune(): void {
     for (const [shape, findings] of this.#byShape) {
       if (this.#isValid(findings)) break;
@@ -209,8 +205,11 @@ export class Obstacles {
         obstacle: this.obstacleOf(group),
       }));
       reader.found = obstacle;
-      if (obstacle !== foundBefore) this.#settledAt = undefined;
-      else if (obstacle !== shown && obstacle !== undefined) this.#requestReport(group);
+      const hasLasted = obstacle === foundBefore;
+      const isUnreported = obstacle !== undefined && obstacle !== shown;
+      // An obstacle that has just changed makes the next pass look again, even at the same version.
+      if (!hasLasted) this.#settledAt = undefined;
+      else if (isUnreported) this.#requestReport(group);
       yield;
     }
     this.#blockedShapes = [...byShape.values()].filter(({ obstacle }) => obstacle).length;
@@ -238,8 +237,10 @@ export class Obstacles {
 
   #maxAgeMs(figures: Figures): number {
     const agents = this.#options.world.nodes.size;
-    const change = figures.versions.agents === this.#changes.agents.version ? 'rooms' : 'agents';
-    const pacedMs = (1000 * Math.max(1, this.#blockedShapes) * agents) / RECOUNT_RATE[change];
+    const haveAgentsChanged = figures.versions.agents !== this.#changes.agents.version;
+    const perSecond = haveAgentsChanged ? RECOUNT_RATE.agents : RECOUNT_RATE.rooms;
+    const agentsToCount = Math.max(1, this.#blockedShapes) * agents;
+    const pacedMs = (1000 * agentsToCount) / perSecond;
     return this.areCurrent(figures) ? pacedMs : Math.min(pacedMs, reportIntervalMs(agents));
   }
 

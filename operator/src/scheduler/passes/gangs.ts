@@ -1,5 +1,3 @@
-// What the searches for room need to know about gangs: groups of tasks that can only start together.
-
 import { largestFirst } from '../../../../common/model/gang.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';

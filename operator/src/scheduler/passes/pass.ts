@@ -62,7 +62,6 @@ export class Pass {
     if (this.#state) this.#state = { ...this.#state, slice: undefined };
   }
 
-  /** The number of agents and tasks that all decisions have examined so far. */
   get visits(): number {
     return this.#formerVisits + (this.#state?.value.forecast.visits ?? 0);
   }
@@ -76,14 +75,12 @@ export class Pass {
     this.#contenders = undefined;
   }
 
-  /**
-   * Returns the current version of a contender, or undefined if the contender no longer needs room.
-   */
+  /** Returns the current version of a contender, or undefined if it no longer needs room. */
   latest(contender: Contender): Contender | undefined {
     const all = this.contenders();
     if (all.includes(contender)) return contender;
-    const queue = contender.queues.at(-1);
-    return all.find(({ queues }) => queues.at(-1) === queue);
+    const queueOfJob = contender.queues.at(-1);
+    return all.find(({ queues }) => queues.at(-1) === queueOfJob);
   }
 
   /** True if other work has run since the state or the contenders were read. */

@@ -70,13 +70,15 @@ export const NO_VICTIMS: ProposedVictims = { plans: new Map(), ending: [], whyNo
 export function proposeVictims(
   tools: PlanTools,
   question: VictimQuestion,
-  { state, found, yielding } = searchForUpdate(tools, question),
+  search = searchForUpdate(tools, question),
 ): ProposedVictims {
+  const { state, found, yielding } = search;
   const { workloads, refusedEvictions, clock } = tools;
   const { plans, leaving, whyNotMore } = found;
   const victims = [...plans.values()].flatMap((plan) => plan.victims);
   const ending = [...victims, ...leaving];
-  if (plans.size === 0 || (ending.length === 0 && !yielding)) return { ...NO_VICTIMS, whyNotMore };
+  const usesOnlyFreeRoom = ending.length === 0 && !yielding;
+  if (plans.size === 0 || usesOnlyFreeRoom) return { ...NO_VICTIMS, whyNotMore };
   const records = workloads.get(question.group.jobKey)?.records.preemptions ?? [];
   const pause = decidePause(records, clock.nowMs());
   const refusal = victims.map((task) => refusedEvictions.lastCause(task)).find(Boolean);
@@ -120,6 +122,7 @@ function searchForUpdate(tools: PlanTools, question: VictimQuestion) {
   const imagined = { group, tasks: replaces.length, replaces };
   const times = { sinceMs, nowMs: tools.clock.nowMs() };
   return searchWithYielding(tools, { imagined, times }, (state, displaces) => {
+    // The room of the job's own ending tasks is for their successors, so the plans do not count on it.
     const leaving = state.forecast
       .leaving()
       .filter((task) => task.jobKey !== group.jobKey || isSurplus(task));
@@ -140,7 +143,7 @@ const asGrowing = memoize((group: TaskGroup): TaskGroup => ({ ...group, growsTo:
 
 /**
  * For one old task after another, takes it out of the forecast and searches for room for its successor.
- * If there is none, the old task goes back. The forecast is the cluster after all planned evictions.
+ * If there is none, the old task goes back.
  */
 function planSuccessors(
   tools: PlanTools,
@@ -154,6 +157,7 @@ function planSuccessors(
   for (const task of inForecast(state, question.dropped ?? [])) expectEnd(state, task);
   // Of the room that large tasks and gangs accumulate, the update must leave `kept` alone.
   const { usable, kept } = splitAccumulations(tools, state, group);
+  // Without accumulated room, ending tasks or holds that yield, only victims can give a successor room.
   const needsVictims = usable.length === 0 && !mayUseLeaving && !question.displaces;
   const times = { sinceMs, nowMs: tools.clock.nowMs() };
   const plans = new Map<TaskView, PreemptionPlan>();
@@ -161,7 +165,8 @@ function planSuccessors(
   let fairShareVictims = tools.pace.left(forecast.index.size);
   for (const old of candidates.filter(({ agent }) => isReachable(forecast.agents.get(agent)))) {
     const isSpent = failures.length === MAX_FAILURES || forecast.visits >= MAX_GROUP_VISITS;
-    if (isSpent && plans.size + failures.length > 0) break;
+    const hasTriedOne = plans.size + failures.length > 0;
+    if (isSpent && hasTriedOne) break;
     if (plans.size >= limits.tasks || limits.maxVictims <= 0) break;
     const needs = groupOf?.(old) ?? group;
     const successor = fits(needs.resources, old.resources) ? needs : asGrowing(needs);
@@ -169,14 +174,14 @@ function planSuccessors(
     // If an earlier successor found no room on any agent, search only the agent of this old task.
     // Stopping this task frees no room on other agents.
     const hasEqualFailed = failures.length > 0 && groupOf === undefined;
-    const only = hasEqualFailed ? { agents: new Set([old.agent]) } : {};
+    const agentLimit = hasEqualFailed ? { agents: new Set([old.agent]) } : {};
     const ending = inForecast(state, [old]);
     for (const task of ending) setOldTask(state, task, 'gone');
     // Call `hasVictims` after `setOldTask`. The role's share decides what the role may reclaim,
     // and that share must not include the old task.
     if (needsVictims && !hasVictims(state, successor, terms).now) break;
     const decision = state.accumulated.beside(kept, () =>
-      decidePreemption(state, successor, { ...terms, ...only, tasks: 1 }),
+      decidePreemption(state, successor, { ...terms, ...agentLimit, tasks: 1 }),
     );
     const [plan] = decision.plans;
     if (plan === undefined) {
@@ -207,10 +212,7 @@ function setOldTask(state: GatheredState, task: TaskView, to: 'gone' | 'running'
   state.forecast.shares?.in(state.forecast.index.classOf(task).pool).change(idle, by);
 }
 
-/**
- * Returns the forecast's copies of these tasks. Compares keys instead of objects, because the
- * forecast may have read another version of a task's Pod.
- */
+/** Returns the forecast's copies of these tasks, which may come from other versions of their Pods. */
 const inForecast = ({ forecast }: GatheredState, tasks: readonly TaskView[]): readonly TaskView[] =>
   tasks.flatMap(({ agent, key }) =>
     forecast.tasksOn(agent).filter((task) => task.key === key && !forecast.isGone(task)),
@@ -219,9 +221,8 @@ const inForecast = ({ forecast }: GatheredState, tasks: readonly TaskView[]): re
 function explainFailures(state: GatheredState, failures: readonly Failure[]): string | undefined {
   const blocked = failures.find(({ noPlan }) => noPlan?.kind === 'blocked');
   const changesAtMs = Math.min(...failures.map((decision) => decision.changesAtMs));
-  if (blocked !== undefined || !Number.isFinite(changesAtMs))
-    return blocked?.noPlan && describeWait(blocked.noPlan.causes);
-  if (!wouldFitLater(state, failures)) return undefined;
+  if (blocked !== undefined) return blocked.noPlan && describeWait(blocked.noPlan.causes);
+  if (!Number.isFinite(changesAtMs) || !wouldFitLater(state, failures)) return undefined;
   return `further tasks of other roles cannot be reclaimed before ${isoTime(changesAtMs)}`;
 }
 

@@ -1,3 +1,4 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
 import { decidePause } from '../records/decidePause.ts';
 import { abandon, openPreemptions } from '../records/preemptionRecords.ts';
 import type { Bursts } from './accumulation/bursts.ts';
@@ -18,7 +19,6 @@ export interface SearchParts {
   readonly outcomes: LastOutcomes;
   readonly order: SearchOrder;
   readonly writes: PassWrites;
-  /** Tracks the roles that may exceed their share for a while, to start a large task or a gang. */
   readonly bursts: Pick<Bursts, 'notePlan'>;
 }
 
@@ -26,10 +26,7 @@ export interface SearchParts {
 export interface FollowUp {
   /** The group, if it has found nothing, but may find room once a delay is over. */
   readonly delayed?: Contender | undefined;
-  /**
-   * Of many equal workloads (a *backlog*), only the first few search. If one of these gets a plan,
-   * the next moves up, and this is its key.
-   */
+  /** The key of the workload that has moved up to the front of a backlog, because this one got a plan. */
   readonly movedUp?: string | undefined;
 }
 
@@ -49,25 +46,26 @@ export async function searchForGroup(
   const found = contender && maybeSearch(parts, pass, contender);
   if (!contender || !found) return {};
   const { group } = contender.tasks[0];
-  const { plans, due, isWhole, noPlan, changesAtMs } = found.roomPlan;
+  // A plan in free room needs no record or hold, and is not among `toStore`.
+  const { plans, due: toStore, isWhole: isGang, noPlan, changesAtMs } = found.roomPlan;
   // A gang's unfinished preemptions are useless if the search finds no room for the other members.
-  const isGangStuck = isWhole && noPlan !== undefined;
+  const isGangStuck = isGang && noPlan !== undefined;
   const useless = isGangStuck ? openPreemptions(tools.workloads, group.jobKey) : [];
   // A write must rest on current data, so a search on older data is repeated first.
-  const mustWrite = due.length > 0 || useless.length > 0;
+  const mustWrite = toStore.length > 0 || useless.length > 0;
   if (mustWrite && found.usedOldData) {
     if (pass.isSliceOver) await pass.yield();
     pass.refresh();
     return await searchForGroup(parts, { pass, version }, contender);
   }
 
-  const victims = due.flatMap(({ plan }) => plan.victims);
+  const victims = toStore.flatMap(({ plan }) => plan.victims);
   bursts.notePlan(group, victims, found.state.forecast.bursts);
   const isDelayed = plans.length === 0 && Number.isFinite(changesAtMs);
   const movedUp = plans.length > 0 ? tools.scheduler.backlogs.leave(group.jobKey) : undefined;
   outcomes.noteSearch(contender, found, version);
 
-  if (due.length > 0) writes.addPlan(commit(parts, pass, contender, found));
+  if (toStore.length > 0) writes.addPlan(commit(parts, pass, contender, found));
   if (useless.length > 0) {
     const why = 'cannot start, because other members of its gang have lost their capacity';
     const causes = new Map(useless.map(({ instance }) => [instance, { why }]));
@@ -96,13 +94,17 @@ function maybeSearch({ tools, outcomes, order }: SearchParts, pass: Pass, conten
   const stopsNothing = contender.stopsNothing === true || isPaused;
   const isHopeless = outcomes.hopeless.get(searchKeyOf(contender)) !== undefined;
   const found = searchRoom(tools, pass.state(), { ...contender, stopsNothing }, isHopeless);
-  const { due, plans, hasChangedState } = found.roomPlan;
   const usedOldData = pass.isAged;
-  if (due.length > 0 || hasChangedState) pass.dropState();
-  // The forecast now has the group's tasks in free room. Only a production task is sure to get that
-  // room, so after any other task the forecast must not be the ground for a write.
-  else if (plans.length > 0 && group.tier !== 'production') pass.ageState();
-  return isPaused && plans.length === 0 ? undefined : { ...found, usedOldData };
+  expireState(pass, group, found);
+  return isPaused && found.roomPlan.plans.length === 0 ? undefined : { ...found, usedOldData };
+}
+
+/** A search leaves its plans in the forecast. Tells the pass how far it can still trust that. */
+function expireState(pass: Pass, { tier }: TaskGroup, { roomPlan }: FoundRoom): void {
+  const { due: toStore, plans, hasChangedState } = roomPlan;
+  if (toStore.length > 0 || hasChangedState) pass.dropState();
+  // The plans use free room, which only a production task is sure to get.
+  else if (plans.length > 0 && tier !== 'production') pass.ageState();
 }
 
 /** Stores the plans. If an eviction is refused, records that as the group's outcome. */

@@ -3,8 +3,8 @@ import { type Contender, decideSearchOrder, headsFirst, sortPeers } from './deci
 import type { PlanTools } from './planTools.ts';
 
 /**
- * Orders the searches of a pass. A pass has a limit of work and may not reach every waiting group
- * (`Contender`), so this class remembers who has searched when, and lets the groups take turns.
+ * Orders the searches of a pass. A pass may not reach every waiting group (`Contender`),
+ * so this class remembers who has searched when, and lets the groups take turns.
  */
 export class SearchOrder {
   readonly #tools: Pick<PlanTools, 'scheduler'>;

@@ -8,18 +8,19 @@ import { membersOf } from './gangs.ts';
 import { gatherPreemption } from './gatherPreemption.ts';
 import type { PlanTools } from './planTools.ts';
 
+const ORDER = { begun: 0, own: 1, other: 2 } as const;
+
 /**
- * Keeps a preemption from evicting in vain. A *delayed* preemption, whose victims run on for a while,
- * may yet be dropped. Returns the due preemptions whose task fits even if all delayed ones are. The
- * others must not evict yet. Of the workload's open preemptions, those in `due` have victims to
- * evict now, and those in `warned` have victims that are being warned.
+ * Returns those of a workload's `due` preemptions that may evict now. A plan can count on room that
+ * another preemption will free. If that one is *delayed*, so that its victims run on for a while, it may
+ * yet be dropped. So a preemption evicts only if its task fits without the room of all delayed ones.
+ * The workload's own delayed preemptions are in `warned`.
  *
  * Example: on a full node, A needs 1 CPU and its victim has 2. B needs 3 CPUs, so it counts on the
  * CPU that A leaves, and on its own victim of 2. While A's victim is warned, A may start elsewhere,
  * and its victim then stays. So B evicts only after A has.
- *
- * A search that ignored A's victim would be simpler, but would choose a second victim for B.
- * Two plans do not wait for each other, because the earlier one was made without the later one.
+ * A search that ignored A's victim would choose a second victim for B. A never waits for B, because
+ * A's plan was made without B's.
  */
 export function withSureRoom(
   tools: PlanTools,
@@ -38,19 +39,20 @@ export function withSureRoom(
     return mayBeDropped ? 'unsure' : 'sure';
   });
   const isFresh = !due.some((record) => isAged(record, clock.nowMs()));
-  if (unsure.length === 0 && isFresh && !group?.gang) return due;
-  // Place the sure holds again. If room is short, the later hold loses. So the holds for which tasks
-  // have already been stopped come first, then those of this workload, and then the rest.
+  const isSearchStillValid = unsure.length === 0 && isFresh && !group?.gang;
+  if (isSearchStillValid) return due;
+  // Place the sure holds again. If room is short, the later hold loses.
   const positionOf = (hold: HoldRequest): number => {
-    if (hold.jobKey === jobKey) return 1;
-    return hold.purpose.yieldsTo === 'nothing' ? 0 : 2;
+    if (hold.jobKey === jobKey) return ORDER.own;
+    const hasStoppedTasks = hold.purpose.yieldsTo === 'nothing';
+    return hasStoppedTasks ? ORDER.begun : ORDER.other;
   };
   const requests = () => sure.toSorted((left, right) => positionOf(left) - positionOf(right));
   const state = gatherPreemption({ ...tools, holds: { accumulated: holds.accumulated, requests } });
   // A gang evicts only while all its members have room, also those that need no victims.
-  const { record: gang, places = [] } = state.accumulated.of(jobKey) ?? {};
+  const { record: accumulation, places = [] } = state.accumulated.of(jobKey) ?? {};
   const gangLacksRoom =
-    gang?.phase === 'Starting'
+    accumulation?.phase === 'Starting'
       ? places.some((place) => place.state === 'short')
       : group?.gang && membersOf(state, group).length < group.gang.minCount;
   if (gangLacksRoom) return [];

@@ -57,22 +57,28 @@ export class BlockedWorkloads {
     const after = workload?.blockedTask;
     if (before !== undefined && before === after) return false;
     this.#store(key, after);
-    const hasOtherCause = after?.cause !== before?.cause;
-    // The role in which the workload has pending tasks, now that its block has ended.
-    const role = hasOtherCause ? workload?.pending[0]?.task.group.role : undefined;
-    const wasAwaited = this.isAwaited(key);
-    if (wasAwaited)
-      for (const [path, awaited] of this.#awaited) {
-        const wasListed = awaited.tasks.delete(key);
-        if (wasListed && workload?.pending.length) awaited.untilMs = this.#deadline();
-        if (awaited.tasks.size === 0) this.#awaited.delete(path);
-      }
+    if (this.isAwaited(key)) {
+      this.#endWait(key, workload);
+      return true;
+    }
     // The constructor watches only roles, quotas and reservations. Any other cause, such as a parent job
     // or a claim, is seen to end when its first workload returns. Then await the others with that cause.
-    if (before !== undefined && role !== undefined && !wasAwaited)
-      for (const { task } of this.#byCause.get(causeKeyOf(before)) ?? [])
-        this.await({ ...task, group: { ...task.group, role } });
-    return wasAwaited;
+    const hasCauseEnded = before !== undefined && after?.cause !== before.cause;
+    if (!hasCauseEnded) return false;
+    const role = workload?.pending[0]?.task.group.role;
+    if (role === undefined) return false;
+    for (const { task } of this.#byCause.get(causeKeyOf(before)) ?? [])
+      this.await({ ...task, group: { ...task.group, role } });
+    return false;
+  }
+
+  /** A workload that has returned to the queue gives those awaited with it more time. */
+  #endWait(key: string, workload: Workload | undefined): void {
+    for (const [path, awaited] of this.#awaited) {
+      const wasListed = awaited.tasks.delete(key);
+      if (wasListed && workload?.pending.length) awaited.untilMs = this.#deadline();
+      if (awaited.tasks.size === 0) this.#awaited.delete(path);
+    }
   }
 
   /** Asks for a decision about the task's workload, and keeps its place until then. */
@@ -80,7 +86,8 @@ export class BlockedWorkloads {
     const { jobKey } = task.group;
     this.#expire();
     const fresh = () => ({ tasks: new Map(), untilMs: this.#deadline() });
-    entryOf(entryOf(this.#awaited, path, fresh).tasks, jobKey, () => task);
+    const { tasks } = entryOf(this.#awaited, path, fresh);
+    if (!tasks.has(jobKey)) tasks.set(jobKey, task);
     this.#options.workloads.get(jobKey)?.requestReport();
   }
 

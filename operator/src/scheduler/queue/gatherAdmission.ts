@@ -40,10 +40,7 @@ export interface Asked {
   readonly wanted: number;
 }
 
-/**
- * Asks the API server how many Pods like that of `demand` it would admit now, by a dry run and the
- * ResourceQuotas.
- */
+/** Asks by a dry run and the ResourceQuotas how many Pods like that of `demand` would be admitted now. */
 export async function gatherAdmission(
   sources: AdmissionSources,
   workload: Workload,
@@ -53,21 +50,22 @@ export async function gatherAdmission(
   // A guest's Pod already exists, so the ResourceQuotas already count it. The API server can
   // refuse only the patch that removes its gate.
   if (written.guest !== undefined) {
-    const failure = demand.task.isExpected
-      ? undefined
-      : await refusalToAdmit(sources.kube, written);
-    return failure
-      ? { limit: { pods: 0, failure } }
-      : await admissionOfExpected(sources, workload, tasks);
+    const hasPod = !demand.task.isExpected;
+    const failure = hasPod ? await refusalToAdmit(sources.kube, written) : undefined;
+    if (failure) return { limit: { pods: 0, failure } };
+    return await admissionOfExpected(sources, workload, tasks);
   }
   const answer = await dryRunPod(sources.kube, written);
   // `demand.old` is the task that a successor replaces. A dry run counts that Pod too, so its
   // `QuotaExceeded` proves nothing, and the ResourceQuotas are read instead.
-  if (answer.kind === 'failed' && !(demand.old && answer.failure.reason === 'QuotaExceeded'))
+  const mayBeDueToOldPod =
+    answer.kind === 'failed' && demand.old && answer.failure.reason === 'QuotaExceeded';
+  if (answer.kind === 'failed' && !mayBeDueToOldPod)
     return { limit: { pods: 0, failure: answer.failure } };
   const promised = promisedToOthers(sources, workload);
-  // The dry run has shown that one Pod fits the ResourceQuotas.
-  if (answer.kind === 'admitted' && wanted + promised.length === 1) return {};
+  // A dry run answers for one Pod. For more, the ResourceQuotas must be read.
+  const podsToFit = wanted + promised.length;
+  if (answer.kind === 'admitted' && podsToFit === 1) return {};
   const pod = answer.kind === 'admitted' ? answer.pod : written;
   const charges = quotaCharges(await quotasOf(sources, workload), pod, promised, demand.old?.pod);
   const room = decideQuotaRoom(charges);
@@ -134,7 +132,8 @@ function promisedToOthers(sources: AdmissionSources, { key, object }: Workload):
   const earlier = Map.groupBy(decidedEarlier, ({ jobKey }) => jobKey);
   const planning = [...earlier.keys()].flatMap((other) => workloads.get(other) ?? []);
   const all = [...workloads.preempting(), ...workloads.accumulating(), ...planning];
-  return [...new Map(all.map((other) => [other.key, other])).values()].flatMap((other) => {
+  const distinct = new Map(all.map((other) => [other.key, other]));
+  return [...distinct.values()].flatMap((other) => {
     if (other.key === key || other.object.metadata.namespace !== object.metadata.namespace)
       return [];
     const { preemptions, gathering } = other.records;

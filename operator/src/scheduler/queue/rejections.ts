@@ -26,7 +26,6 @@ interface Rejection {
  * until any refused task of the workload starts.
  */
 export class Rejections {
-  /** The rejections, by `taskKey`. */
   readonly #byTask = new Map<string, Rejection>();
 
   /** Returns the fault of a workload: why the API server refused the Pod of its probe task. */
@@ -57,10 +56,7 @@ export class Rejections {
     return fault;
   }
 
-  /**
-   * Call this method when a task has started. If that task had been refused before, the method ends
-   * all back-offs of the task's workload and returns true.
-   */
+  /** Notes that a task has started. If it had been refused, ends its workload's back-offs and returns true. */
   endWith(started: string): boolean {
     const key = this.#byTask.get(started)?.key;
     if (key === undefined) return false;
@@ -69,10 +65,7 @@ export class Rejections {
     return true;
   }
 
-  /**
-   * Forgets the outdated rejections of one workload. A rejection is outdated if the task is no
-   * longer pending or has a new template.
-   */
+  /** Forgets a workload's rejections of tasks that are no longer pending, or have a new template. */
   retain(key: string, demand: readonly Demand[]): void {
     if (this.#byTask.size === 0) return;
     const hashes = new Map(demand.map(({ task, templateHash }) => [taskKey(task), templateHash]));

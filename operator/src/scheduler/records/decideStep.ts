@@ -100,10 +100,7 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
   };
 }
 
-/**
- * How messages refer to a task of a Framework or PodSet. Messages omit the instance number for
- * these kinds, because it means nothing to users.
- */
+/** For these kinds an instance number means nothing to users. */
 const SUBJECTS: Readonly<Record<string, string>> = {
   Framework: 'a task of the framework',
   PodSet: 'a Pod',

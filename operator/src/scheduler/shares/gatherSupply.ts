@@ -1,7 +1,5 @@
-/**
- * Computes the *supply* from which fair shares are given: the capacity of the cluster or of one pool,
- * and the parts of it that reclaim can never take, which are production tasks and reservations.
- */
+// Computes the *supply* from which fair shares are given: the capacity of the cluster or of one pool,
+// and the parts of it that reclaim can never take, which are production tasks and reservations.
 
 import { stableJson } from '../../../../common/model/hash.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
@@ -39,10 +37,7 @@ export interface Tasks {
   readonly staying: readonly CountedClass[];
 }
 
-/**
- * Returns the unused reservations of each role. They cannot be reclaimed, so they count as a
- * production task.
- */
+/** Returns each role's unused reservations. Reclaim cannot take them, so they count as a production task. */
 export function idleClasses(
   agents: readonly AllocatorAgent[],
   index: TaskIndex,
@@ -69,7 +64,6 @@ export function productionByRole(running: readonly CountedClass[]): PoolSupply['
   return new Map(Array.from(byRole, ([role, own]) => [role, sumOfTasks(own)]));
 }
 
-/** Returns the capacity of the agents, and the parts of it that are never reclaimed. */
 export function gatherSupply(
   agents: readonly AllocatorAgent[],
   index: TaskIndex,
@@ -97,23 +91,23 @@ function capacityOf(
   index: TaskIndex,
   { demand, isPool }: Pick<Tasks, 'demand'> & { readonly isPool: boolean },
 ): Resources {
-  const { closed, openTotal } = splitAgents(agents);
-  const parts = Array.from(closed.values(), (sameTaints) => {
-    // `taints` is unset for agents that take no task at all.
+  const { closedByTaints, openTotal } = splitAgents(agents);
+  const parts = Array.from(closedByTaints.values(), (sameTaints) => {
+    // Closed agents without taints are unschedulable, so no task tolerates them.
     const taints = sameTaints[0]?.taints;
     const tolerant = demand.filter(({ tolerations }) => taints && tolerates(tolerations, taints));
-    if (isPool && tolerant.length > 0 && tolerant.length === demand.length)
-      return totalOf(sameTaints);
-    const intolerant = sameTaints
+    const allTolerate = tolerant.length > 0 && tolerant.length === demand.length;
+    if (isPool && allTolerate) return totalOf(sameTaints);
+    const otherRunning = sameTaints
       .flatMap(({ id }) => index.stockOn(id).tasks)
       .filter(({ pod }) => !taints || !tolerates(pod.spec.tolerations ?? [], taints));
-    const wanted = [sumOfTasks(tolerant), ...intolerant.map(({ resources }) => resources)];
+    const wanted = [sumOfTasks(tolerant), ...otherRunning.map(({ resources }) => resources)];
     return min(totalOf(sameTaints), sumOf(wanted));
   });
   return sumOf([openTotal, ...parts]);
 }
 
-/** An agent that is only at its limit of Pods counts as schedulable. */
+/** An agent is *open* if it is schedulable, or only at its limit of Pods. Any other is *closed*. */
 const isOpen = ({ schedulable, unschedulableReason }: AllocatorAgent): boolean =>
   schedulable || unschedulableReason === POD_LIMIT;
 
@@ -122,7 +116,7 @@ const totalOf = (agents: readonly AllocatorAgent[]) => sumOf(agents.map(({ total
 const splitAgents = memoize((agents: readonly AllocatorAgent[]) => ({
   openTotal: totalOf(agents.filter(isOpen)),
   reserving: agents.filter((agent) => isOpen(agent) && agent.reservations.length > 0),
-  closed: Map.groupBy(
+  closedByTaints: Map.groupBy(
     agents.filter((agent) => !isOpen(agent)),
     ({ taints }) => stableJson(taints ?? null),
   ),

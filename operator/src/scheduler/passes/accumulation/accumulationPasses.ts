@@ -4,6 +4,7 @@ import type { AgentId } from '../../../../../common/model/ids.ts';
 import { min, sumOf } from '../../../../../common/model/resources.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
 import { formatResources } from '../../../../../common/schema/quantity.ts';
+import type { AllocatorAgent } from '../../../allocator/types.ts';
 import { compareTimes } from '../../../placement/accumulation/decidePlaces.ts';
 import { isOvertaken } from '../../../placement/accumulation/isOvertaken.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
@@ -41,10 +42,7 @@ const AVOID_MS = 300_000;
 const MAX_VISITS = 50_000;
 /** A workload that found no agents searches again after this time, if the cluster has changed. */
 const RETRY_MS = 5_000;
-/**
- * A workload that found no agents searches again after this time, even if the cluster seems
- * unchanged. `VersionWatch` misses some changes, such as a new time limit of a job.
- */
+/** The same if the cluster seems unchanged. `VersionWatch` misses some changes, such as a job's new time limit. */
 const REST_RETRY_MS = 300_000;
 
 /** A write to the status of an accumulating workload. */
@@ -73,8 +71,7 @@ type Search = PlacesRequest &
  *    stored in the workload's `status.gathering`.
  * 3. Each instance gets a hold on its agent. The hold grows as tasks end, up to the instance's
  *    size. Other work may use that room only for the reasons in `mayUseAccumulated`.
- *    Work that is larger than its role's fair share also needs a *burst*: a limited time in which
- *    other roles do not reclaim the excess (`Bursts`).
+ *    Work that is larger than its role's fair share also needs a burst (`Bursts`).
  * 4. Later passes check the holds (`review`). A hold becomes usable once its instance passes all
  *    checks there. The holds of a gang become usable together.
  * 5. Accumulation ends when the instances have started or their room can no longer come. If the
@@ -183,7 +180,8 @@ export class AccumulationPasses {
       if (record.phase !== 'Gathering' || !isForming(state, group)) return [];
       const held = new Set(places.map(({ hold }) => hold.instance));
       const tasks = workload.pending.flatMap(({ task }) => (held.has(task.instance) ? task : []));
-      return tasks.some(({ gatedUid }) => gatedUid === undefined) ? { workload, tasks } : [];
+      const hasPodsToCreate = tasks.some(({ gatedUid }) => gatedUid === undefined);
+      return hasPodsToCreate ? { workload, tasks } : [];
     });
     this.#admissionDueMs = clock.monotonicMs() + RECHECK_MS;
     for (const { workload, tasks } of gangs)
@@ -192,25 +190,29 @@ export class AccumulationPasses {
   }
 
   /**
-   * Begins to accumulate room for at most one group, and updates `NextInLine`. That class holds
-   * younger jobs back from the start of one accumulating workload until the next in line has searched.
-   * `version` increases when the cluster changes.
+   * Begins to accumulate room for at most one group. `version` increases when the cluster changes.
+   *
+   * When an accumulating workload starts, younger jobs could take the room before the next workload
+   * in line has searched. So `NextInLine` keeps a *lineup* of those that wait behind each accumulating
+   * workload, and holds younger jobs back until the first of them has searched here.
    */
   async begin(pass: Pass, version: number): Promise<void> {
-    const { scheduler, holds } = this.#tools;
-    const lineups = scheduler.nextInLine.due();
-    // The first workload of each such line searches at once, however recently it has searched.
+    const { nextInLine } = this.#tools.scheduler;
+    const lineups = nextInLine.due();
+    // The first workload of each lineup searches at once, however recently it has searched.
     for (const { waiting } of lineups) this.#searches.delete(waiting[0]?.group.jobKey ?? '');
     // The accumulating workload may have started during this pass.
     if (lineups.length > 0) pass.refresh();
-    const unsearched = await this.#search(pass, version);
-    for (const { accumulating, waiting } of lineups)
-      if (!unsearched.some(({ tasks }) => tasks[0].group.jobKey === waiting[0]?.group.jobKey))
-        scheduler.nextInLine.end(accumulating);
+    const unreached = await this.#search(pass, version);
+    for (const { accumulating, waiting } of lineups) {
+      const nextKey = waiting[0]?.group.jobKey;
+      const mustStillSearch = unreached.some(({ tasks }) => tasks[0].group.jobKey === nextKey);
+      if (!mustStillSearch) nextInLine.end(accumulating);
+    }
     const seen = `${version} ${pass.contenders().length}`;
-    if (holds.accumulated.isEmpty) scheduler.nextInLine.set([]);
+    if (this.#tools.holds.accumulated.isEmpty) nextInLine.set([]);
     else if (seen !== this.#lastLineUp)
-      scheduler.nextInLine.set(new AccumulationQueues(pass, this.#tools).lineups());
+      nextInLine.set(new AccumulationQueues(pass, this.#tools).lineups());
     this.#lastLineUp = seen;
   }
 
@@ -258,12 +260,11 @@ export class AccumulationPasses {
     { queues, ...outlook }: Outlook & { readonly queues: AccumulationQueues },
   ): readonly Search[] {
     const { group } = tasks[0];
-    const sinceMs = Math.max(
-      Math.min(tasks[0].sinceMs, behindSinceMs),
-      outlook.nowMs - PROGRESS_MS,
-    );
+    // Look for tasks that have overtaken the group while it has waited, at most `PROGRESS_MS` back.
+    const waitsSinceMs = Math.min(tasks[0].sinceMs, behindSinceMs);
+    const sinceMs = Math.max(waitsSinceMs, outlook.nowMs - PROGRESS_MS);
     const avoided = this.#avoided.get(group.jobKey)?.agents ?? new Set();
-    const { scheduler } = this.#tools;
+    const { scheduler, bursts } = this.#tools;
     const ahead = scheduler.lastStarts.aheadOf(tasks[0], queues.heads, scheduler.jobShares());
     return queues.scopesOf(group).flatMap((pool) => {
       const isStarving =
@@ -278,12 +279,12 @@ export class AccumulationPasses {
         isStarving,
       };
       const hasTurn = isStarving || queues.isFirst(group, pool);
-      const { bursts } = this.#tools;
       // Work that takes over the room of its role's present burst needs no turn.
       const mayBurst = hasTurn || bursts.within(pool, group.role).length > 0;
       const offer =
         mayBurst && state.forecast.shares ? bursts.offer(group, pool, outlook) : undefined;
-      const withBurst = offer && (hasTurn || offer.follows) ? [{ ...search, ...offer }] : [];
+      const takesOverBurst = offer?.follows === true;
+      const withBurst = offer && (hasTurn || takesOverBurst) ? [{ ...search, ...offer }] : [];
       return hasTurn ? [...withBurst, search] : withBurst;
     });
   }
@@ -313,25 +314,21 @@ export class AccumulationPasses {
       tasks: this.#count(waiting, search.pool),
     }));
     const state = pass.state();
-    const [best] = counted
-      .flatMap((search) => {
-        const places = choosePlaces(state, group, search);
-        return places !== undefined && isWorthIt(places, search) ? { ...places, search } : [];
-      })
-      .sort(
-        (left, right) =>
-          Math.sign(left.displaced.length) - Math.sign(right.displaced.length) ||
-          compareTimes(left.freeAtMs, right.freeAtMs),
-      );
+    const choices = counted.flatMap((search) => {
+      const places = choosePlaces(state, group, search);
+      return places !== undefined && isWorthIt(places, search) ? { ...places, search } : [];
+    });
+    const displacesAny = ({ displaced }: Choice) => (displaced.length > 0 ? 1 : 0);
+    const [best] = choices.sort(
+      (left, right) =>
+        displacesAny(left) - displacesAny(right) || compareTimes(left.freeAtMs, right.freeAtMs),
+    );
     state.forecast.forget(group);
     if (best !== undefined) await pass.call(this.#save(state, waiting, best));
     return best !== undefined;
   }
 
-  /**
-   * Returns the waiting task groups that should search for agents now. Also removes the entries of
-   * `#searches` that are no longer needed.
-   */
+  /** Returns the groups that should search for agents now. Drops the `#searches` that are no longer needed. */
   #due(contenders: readonly Contender[], version: number): Contender[] {
     const { clock, workloads, holds, shares, scheduler } = this.#tools;
     const nowMs = clock.nowMs();
@@ -341,31 +338,31 @@ export class AccumulationPasses {
       ...workloads.accumulating().map(({ key }) => key),
       ...holds.requests().map(({ jobKey }) => jobKey),
     ]);
-    const searches = this.#searches;
+    const formerSearches = this.#searches;
     this.#searches = new Map();
     const isRunnable = (tasks: Contender['tasks']) =>
       shares.runnable(tasks[0].group, tasks.length) > 0;
     const unserved = contenders.filter(
       ({ tasks: [{ group }] }) => !served.has(group.jobKey) && !scheduler.nextInLine.delays(group),
     );
-    const due = unserved.filter(({ tasks: [{ group, sinceMs }], tasks }) => {
-      if (nowMs - sinceMs < ACCUMULATE_AFTER_MS) return false;
+    const due: Contender[] = [];
+    for (const contender of unserved) {
+      const { group, sinceMs } = contender.tasks[0];
+      if (nowMs - sinceMs < ACCUMULATE_AFTER_MS) continue;
       // Until the frameworks have told a new leader their demand, the shares of others seem too large.
-      if (group.tier === 'preemptible' && awaitsDemand) return false;
-      const last = searches.get(group.jobKey);
+      if (group.tier === 'preemptible' && awaitsDemand) continue;
+      const last = formerSearches.get(group.jobKey);
       if (last !== undefined) this.#searches.set(group.jobKey, last);
       const retryMs = last?.version === version ? REST_RETRY_MS : RETRY_MS;
-      return (last === undefined || Math.abs(nowMs - last.atMs) >= retryMs) && isRunnable(tasks);
-    });
+      const hasRested = last === undefined || Math.abs(nowMs - last.atMs) >= retryMs;
+      if (hasRested && isRunnable(contender.tasks)) due.push(contender);
+    }
     return withPassedUsers(due, unserved, scheduler.userShares()).filter(({ tasks }) =>
       isRunnable(tasks),
     );
   }
 
-  /**
-   * Returns how many instances to accumulate room for: as many as fit in the unused part of the
-   * role's entitlement, and at least one.
-   */
+  /** Returns how many instances to accumulate for: as many as the role's entitlement has left, at least one. */
   #count(tasks: Contender['tasks'], pool: Scope): number {
     if (tasks.length === 1) return 1;
     const { role, resources } = tasks[0].group;
@@ -383,14 +380,11 @@ export class AccumulationPasses {
     const { workloads, scheduler, holds, clock, recorder } = this.#tools;
     const { group } = waiting[0];
     const tasks = waiting.slice(0, places.agents.length);
-    const held = Array.from(
-      Map.groupBy(tasks, (_task, at) => places.agents[at] as Choice['agents'][number]),
-      ([agent, here]) =>
-        min(
-          sumOf(here.map((task) => task.group.resources)),
-          state.forecast.hostFor(agent, group).resources,
-        ),
-    );
+    const byAgent = Map.groupBy(tasks, (_task, at) => places.agents[at] as AllocatorAgent);
+    const alreadyFree = Array.from(byAgent, ([agent, here]) => {
+      const needed = sumOf(here.map((task) => task.group.resources));
+      return min(needed, state.forecast.hostFor(agent, group).resources);
+    });
     const asked = workloads.get(group.jobKey);
     if (!asked || (await scheduler.admittedCount(asked, tasks, 0)) < places.agents.length) return;
     const burst = search.record?.();
@@ -398,7 +392,7 @@ export class AccumulationPasses {
     const gathering: StoredAccumulation = {
       phase: 'Gathering',
       ...recordPlaces(tasks, places.agents),
-      baseline: formatResources(sumOf(held)),
+      baseline: formatResources(sumOf(alreadyFree)),
       since: isoTime(clock.nowMs()),
       until: burst?.until ?? isoTime(clock.nowMs() + PROGRESS_MS),
       ...(Number.isFinite(startsByMs) && { startsBy: isoTime(startsByMs) }),
@@ -407,12 +401,8 @@ export class AccumulationPasses {
       await holds.accumulated.save(workloads.get(other.key) ?? other, { gathering: undefined });
     const workload = workloads.get(group.jobKey) ?? asked;
     await holds.accumulated.save(workload, { gathering, ...(burst && { burst }) });
-    recorder.event(
-      workload.object,
-      'Normal',
-      'GatheringRoom',
-      describeWait([accumulationCause(gathering)]),
-    );
+    const note = describeWait([accumulationCause(gathering)]);
+    recorder.event(workload.object, 'Normal', 'GatheringRoom', note);
   }
 }
 

@@ -60,10 +60,7 @@ const requirementsOf = (labels: PoolChoice['selector'], operator: 'In' | 'NotIn'
     ([key, value]): NodeRequirement => ({ key, operator, values: [value] }),
   );
 
-/**
- * Returns one copy of the term for each escape that the pool's own labels leave possible, unless it
- * has one.
- */
+/** Returns the term if it meets an escape, or else a copy for each escape that the pool's labels allow. */
 function withAnyOf(term: Term, escapes: Term, { selector }: PoolChoice): readonly Term[] {
   const isFixed = ({ key }: NodeRequirement): boolean => Object.hasOwn(selector, key);
   const isMet = (rule: NodeRequirement): boolean =>
