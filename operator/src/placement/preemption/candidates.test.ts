@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { describeWait } from '../../../../common/explain/waits/describeWait.ts';
 import { rolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import {
@@ -232,15 +233,16 @@ const rollout = Array.from({ length: 3 }, (_, at) =>
 test.each<Case & { tasks: TaskView[]; why: RegExp | undefined }>([
   { when: 'it may be evicted', tasks: [task('a', 12)], why: undefined },
   { when: 'it is only too young', tasks: [task('a', 12, 'A', { createdAtMs: 400_000 })], why: undefined },
-  { when: 'it is safe in a contest', tasks: [task('a', 12, 'A', { createdAtMs: 400_000 })], input: { contestOf: () => CONTEST }, why: /^until 1970-01-01T00:13:20Z by Pod a, .* in turn since 1970-01-01T00:00:00Z; give role web a guarantee/ },
+  { when: 'it is safe in a contest', tasks: [task('a', 12, 'A', { createdAtMs: 400_000 })], input: { contestOf: () => CONTEST }, why: /^preemption is blocked until 1970-01-01T00:13:20Z by Pod a, .* in turn since 1970-01-01T00:00:00Z; give role web a guarantee/ },
   { when: 'that time is over', tasks: [task('a', 12, 'A', { createdAtMs: 210_000 })], input: { contestOf: () => CONTEST }, why: undefined },
-  { when: 'its rollout has an extra Pod', tasks: [...rollout, task('b', 3, 'A', OWN)], why: /^by the rollout of \w+\/apps\/r, whose extra Pod r2 keeps its capacity/ },
+  { when: 'its rollout has an extra Pod', tasks: [...rollout, task('b', 3, 'A', OWN)], why: /^preemption is blocked by the rollout of \w+\/apps\/r, whose extra Pod r2 keeps its capacity/ },
   { when: 'production has crowded it out of its share', tasks: [task('a', 4, 'A', { isService: true }), task('p', 8, 'A', { ...FIXED, role: 'other' })], why: /such as a, which is needed for its service to serve; .*production.*, or add capacity$/ },
 ])('what keeps a task from a fair share if $when', ({ why, ...cluster }) => {
   const [group, agents] = [groupOf('web', 1), [cpuAgent('A', 12)]];
   const state = sharedState({ agents, ...cluster }, [[group, 12]]);
   const rights = new Rights(state, group, { ...waited(0, 500), isLastResort: true });
-  expect(new Candidates(state, group, { agents, rights }).exemptionOf(cluster.tasks[0] as TaskView)).toEqual(why && expect.stringMatching(why));
+  const blocker = new Candidates(state, group, { agents, rights }).exemptionOf(cluster.tasks[0] as TaskView);
+  expect(blocker && describeWait([{ code: 'PreemptionBlocked', blocker, rules: [] }])).toEqual(why && expect.stringMatching(why));
 });
 
 /** Tasks on B in a sub-role of `web`. The ages are shuffled, and the higher numbers are younger. */
