@@ -173,7 +173,8 @@ export class Launches {
       subtract(revocable, written.revocable),
     );
     // kube-scheduler may bind the Pod, and does not know the constraints that the user wrote in the
-    // workload, so these pin the task to its agent. Mezzo's rules for pools and gangs do not.
+    // workload, so these pin the task to its agent. Mezzo's own rules do not: kube-scheduler enforces
+    // those of claims, and `pinPlaced` has turned those about pools into node affinity.
     const isOnlyHere = constraints.some(
       (rule) => isWritten(rule) && !rule.isPoolList && !rule.isPoolWait && !rule.ofGang,
     );

@@ -20,7 +20,10 @@ import type { Demand } from '../workload.ts';
 
 /** A sleeping line searches all agents this often, in case no event has announced that it can start. */
 const SAFETY_MS = 60_000;
-/** If more agents than this have changed, a line searches all agents instead of the changed ones. */
+/**
+ * If more agents than this have changed, a line searches all agents instead of the changed ones,
+ * because only such searches let a round end.
+ */
 const MASS_CHANGE = { minAgents: 100, ofAll: 0.1 } as const;
 const ALL_AGENTS = undefined;
 
@@ -57,8 +60,8 @@ interface NeedClass {
 
 /**
  * Knows which pending tasks are worth trying, so that a cycle need not try them all. A line that
- * found no place sleeps until one of its obstacles may have ended. `obstacles/obstacleTable.ts` lists
- * the events.
+ * found no place sleeps until one of its obstacles may have ended: its holds change, its quota
+ * grows, a changed agent has room, or a Pod changes that one of its rules counts.
  *
  * Example: a line of 4-CPU tasks finds no room, and sleeps. A Pod ends on agent A, which then has 6
  * CPUs free. `wakeOn` wakes the line, and the next round tries it on A only.
