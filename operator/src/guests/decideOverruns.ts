@@ -124,7 +124,10 @@ export const overrunOf = (
 export const fitsLimits = (...question: Parameters<typeof overrunOf>): boolean =>
   overrunOf(...question) === undefined;
 
-/** The consumption as it would be with some more tasks, and without some others. */
+/**
+ * The consumption as it would be with some more tasks, and without some others. It also shows later
+ * changes of the use on which it is based.
+ */
 export class Supposed implements Consumption {
   readonly use: Consumption['use'];
   readonly ledger: QuotaLedger;

@@ -48,7 +48,7 @@ export function gatherGangBounds(
 ): GangBounds {
   const topologyKey = plan.head.guest.gang?.topologyKey;
   const domain = gatherDomain(world, topologyKey, where.staying.map(taskViewOf));
-  // In a gang without declared parts, the `part` of each group is undefined.
+  // In a gang with only one kind of member, the `part` of each group is undefined.
   const hasParts = plan.gang?.parts !== undefined;
   const poolsByPart = new Map(
     plan.parts.map(({ name }) => [
