@@ -72,7 +72,9 @@ export function decideBurstStep(record: Burst, facts: StepFacts): BurstStep | un
   const tasksRunLonger = declaredEndMs > parseTime(burst.until);
   if (tasksRunLonger && nowMs < parseTime(burst.since) + PHASE.shortestMs)
     return { records: { burst: { ...burst, until: isoTime(declaredEndMs) } } };
-  const isOver = nowMs >= parseTime(burst.until) || (facts.isFollowing && facts.hasCaughtUp());
+  // False if `until` is not a valid time, so that such a burst ends.
+  const hasTimeLeft = nowMs < parseTime(burst.until);
+  const isOver = !hasTimeLeft || (facts.isFollowing && facts.hasCaughtUp());
   if (!isOver) return undefined;
   return end(
     runs
