@@ -146,7 +146,10 @@ const structureRules = [
   rule(
     'oracles-import-no-operator',
     "An oracle that uses the operator's code shares its faults.",
-    { path: '^test/simulation/(model|safety|progress|swarm/judges|owner)/', pathNot: '/runStory\\.ts$' },
+    {
+      path: '^test/simulation/(model|safety|progress|swarm/judges|owner)/',
+      pathNot: '/runStory\\.ts$',
+    },
     { path: '^operator/' },
   ),
   { name: 'no-cycles', severity: 'error', from: {}, to: { circular: true } },

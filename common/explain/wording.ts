@@ -13,6 +13,5 @@ export function sentenceOf<Union extends Cause, Context>(
   cause: Union,
   context: Context,
 ): string {
-  const word = table[cause.code as Union['code']] as (cause: Union, context: Context) => string;
-  return word(cause, context);
+  return table[cause.code as Union['code']](cause, context);
 }

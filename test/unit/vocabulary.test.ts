@@ -13,9 +13,9 @@ const WORDS_OF_THE_CODE =
 const AGENT_FOR_NODE =
   /\b(?:an|no|the|its|one|each|every|another|other|only|matching|live|all|several|\d+) agents?\b(?![.:/-]\w)/;
 
-/** These files word the answers of Mesos's APIs, or store a text that a later leader compares. */
+/** These files word the answers of Mesos's APIs, or the kill reason that 0.7.0 compares after a rollback. */
 const SAYS_AGENT =
-  /^operator\/src\/(?:mesosAdmin\/|offers\/decideAdmittedFit|allocator\/offerBook|tasks\/endCause)/;
+  /^(?:operator\/src\/(?:mesosAdmin\/|offers\/decideAdmittedFit|allocator\/offerBook)|common\/explain\/(?:stops|storedPhrases))/;
 
 /** The outlines of the reference list names of fields. */
 const NO_MESSAGES = ['**/node_modules', '**/*.test.ts', '**/*.d.ts', 'tools/generate/outlines.ts'];

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { describeWait } from '../../../common/explain/waits/describeWait.ts';
 import { vetoText } from '../../../common/model/causes/veto.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import { cpus } from '../../../test/support/handBooks.ts';
@@ -49,5 +50,6 @@ test.each<Partial<Occupancy> & { when: string; total?: number; cause?: string; d
 ])('the cause of a shortage if $when: $cause', ({ total = 4, cause, details, ...occupancy }) => {
   const host = { agent: cpuAgent('A', total, {}, { allocatable: cpus(4) }), role: rolePath('web'), resources: cpus(1), revocable: {} };
   const shortage = shortageOn(host, waitingGroup(cpus(3)), { ...NOTHING, ...occupancy });
-  expect([shortage?.veto && vetoText(shortage.veto), shortage?.details?.()]).toEqual([cause, details]);
+  const text = describeWait(shortage?.details?.() ?? []) || undefined;
+  expect([shortage?.veto && vetoText(shortage.veto), text]).toEqual([cause, details]);
 });

@@ -98,7 +98,7 @@ const restingLike =
 
 /** Plays a story with Mezzo's sentences, and again with each sentence replaced by its code. */
 export async function playInBothWordings(story: StoredStory) {
-  const options = { seed: String(story.seed) };
+  const options = { seed: story.seed };
   const worded = new Recording();
   const first = await play(story, options, [...ALL_JUDGES, worded.record]);
   const coded = new Recording();

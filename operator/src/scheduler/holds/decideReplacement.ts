@@ -181,7 +181,7 @@ export function decideReplacement(
 }
 
 const keepsQuotaAfterFailure = (of: Replacement): boolean =>
-  !of.old.pod.guest || isOfService(of) || Boolean(CAUSES[of.cause].isDrained);
+  !of.old.pod.guest || isOfService(of) || CAUSES[of.cause].isDrained;
 
 function afterObservation(replacement: Replacement, seen: Observation): Replacement {
   const { cause, hasLeftRoom, hasLapsed, dueMs } = replacement;
