@@ -55,7 +55,7 @@ interface AfterEviction extends Pick<Progress, 'renewed'> {
 export const PATIENCE_MS = 3_000;
 /** If a new Pod did not take the room that was made for it, no Pod is evicted for it for this long. */
 const REPEAT_MS = 600_000;
-/** A note expires after this time, unless a new Pod still waits. */
+/** A *note* says why a rollout stands still. It expires after this time, unless a Pod still waits. */
 const NOTE_MS = 30_000;
 /** The most vacancies that are joined for one Pod. */
 const MAX_JOINED = 8;
@@ -65,8 +65,8 @@ const MAX_SETS = 10_000;
  * A Deployment of two or three replicas stops no old Pod before a new one is ready, because its
  * default `maxUnavailable` of 25 % is rounded down. On a full cluster, or at its role's limit, such a
  * rollout would never start. Nor would that of a Deployment whose waiting replicas use up its
- * `maxUnavailable`. So Mezzo evicts one old Pod, and holds its room for the new Pod.
- * `decideRolloutStep` has the conditions.
+ * `maxUnavailable`. So Mezzo evicts one old Pod, and holds its room for the new Pod. Such
+ * held room is a *vacancy*. `decideRolloutStep` has the conditions.
  */
 export class StuckRollouts {
   readonly #options: RolloutOptions;
@@ -75,7 +75,6 @@ export class StuckRollouts {
   readonly #afterEviction: ExpiringCache<AfterEviction>;
   /** By `attemptOf`. It shows whether a Pod has made up for the last eviction yet. */
   readonly #beforeEviction: ExpiringCache<Progress | undefined>;
-  /** By `attemptOf`. */
   readonly #notes: ExpiringCache<string | undefined>;
 
   constructor(options: RolloutOptions) {
@@ -86,7 +85,6 @@ export class StuckRollouts {
     this.#notes = new ExpiringCache(options.clock, MAX_SETS);
   }
 
-  /** Returns why a rollout cannot go on, and the remedy. */
   readonly noteOn = ({ deployment }: Rollout): string | undefined =>
     this.#notes.get(attemptOf(deployment));
 
@@ -127,6 +125,7 @@ export class StuckRollouts {
     const isUnsettled = facts.hasVacancy || isOwedPod(facts);
     const remembered = isUnsettled ? facts.beforeEviction : undefined;
     this.#beforeEviction.set(attemptOf(rollout.deployment), remembered, REPEAT_MS);
+    // Several small vacancies may make one that fits. Then no further Pod is evicted.
     const joinable = joinableVacancies(rollout, demand);
     if (joinable !== undefined) {
       this.#options.successors.join(joinable, replicaSetOf(pod));
@@ -169,7 +168,7 @@ export class StuckRollouts {
     const { world, clock, recorder, successors } = this.#options;
     const terms = { cause: 'update', heir: replicaSetOf(pod) } as const;
     const successor = { ...task.group, agent: found.agent };
-    // The room is held before the eviction frees it.
+    // Hold the room before the eviction frees it, and keep kube-scheduler out of it too.
     const vacancy = successors.replacements.addGuest(found.task, terms, successor);
     await this.#options.protectHolds(found.agent);
     const why = `the rollout of its Deployment has no other capacity for Pod ${pod.metadata.name}`;
@@ -234,15 +233,16 @@ export class StuckRollouts {
     const isEvictable = (task: TaskView): boolean =>
       !task.deleting && task.pod.guest?.isEvictable === true;
     const candidates = old.map(taskViewOf).filter(isEvictable);
-    const wish = { candidates, count: 1, leaving: [], owed: 0 };
-    // The new Pod may need existing vacancies too. It tries the oldest, then the oldest two, and so on.
+    const oneReplacement = { candidates, count: 1, leaving: [], owed: 0 };
+    // Ask as a job's update would: after which candidate's end does one successor fit? It may need
+    // vacancies too (`served`), and tries the oldest, then the oldest two, and so on.
     const choices = vacancies.length === 0 ? [[]] : prefixesOf(vacancies);
     for (const joined of choices) {
       const served = new Set(joined.map(({ instance }) => instance));
       const { tasks, agents } = roomForUpdate(
         { ...cluster, currentSnapshot: cluster.snapshot },
-        { ...wish, group, sinceMs, ...(served.size > 0 && { served }) },
-        (simulation) => decideReplaceable(simulation, group, wish),
+        { ...oneReplacement, group, sinceMs, ...(served.size > 0 && { served }) },
+        (simulation) => decideReplaceable(simulation, group, oneReplacement),
       );
       const [task] = tasks;
       if (task) return { task, agent: agents?.get(task) ?? task.agent, joined };

@@ -5,8 +5,7 @@ import { DEFAULT_POOL, POOL_ATTRIBUTE } from '../../../common/model/pools.ts';
 type Attributes = Readonly<Record<string, string>>;
 
 /**
- * Returns the first constraint that an agent with these `attributes` violates, or undefined if it
- * violates none.
+ * Returns the first constraint that an agent with these `attributes` violates, if any.
  * Input: `sameJobPerValue` counts the job's live tasks on all agents that have a given attribute
  * value. Only `MaxPerValue` uses it. Default: the job has no tasks.
  */
@@ -37,7 +36,6 @@ export class ConstraintTally {
     this.#limited = new Set(constraints.map(({ attribute }) => attribute));
   }
 
-  /** Counts a task on an agent with these attributes. */
   add(attributes: Attributes): void {
     for (const name of this.#limited) {
       const value = attributes[name];

@@ -1,6 +1,7 @@
 // Checks whether one more task would take its role, or an ancestor role, above a limit. `limitVeto`
 // checks the limits of roles, and `tierLimitVeto` their limits for one tier.
-// Both count promises too, including the quota that is kept for the rollback of an update.
+// Both count *promises* too (`use.kept`): quota that is set aside for a coming instance, or for the
+// rollback of an update. For a successor, `request.replaces` has the quota of its old task.
 
 import type { WaitCause } from '../../../common/model/causes/waitCause.ts';
 import { entryOf, memoize } from '../../../common/model/memo.ts';

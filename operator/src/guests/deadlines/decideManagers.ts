@@ -17,7 +17,6 @@ const nameOf = ({ manager, operation, subresource }: FieldManager): string =>
 
 export const MEZZO = nameOf({ manager: FIELD_MANAGER, operation: 'Update' });
 
-/** Returns the managers of a Job's deadline. */
 export const managersOf = ({ metadata }: KubeObject): string[] =>
   (metadata[FIELD_MANAGERS] ?? [])
     .filter(({ fieldsV1 }) => fieldsV1?.['f:spec']?.[FIELD])

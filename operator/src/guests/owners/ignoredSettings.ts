@@ -31,6 +31,7 @@ export function decideIgnoredSettings(
   });
 }
 
+/** `reading.source` is the owner as Mezzo has read it. Without one, the Pod stands for itself. */
 function workOf(pod: GuestPod): Omit<KueueWork, 'namespace'> {
   const { reading, gang } = pod.guest;
   const { kind = 'Pod', metadata = pod.metadata, together = 1 } = reading?.source ?? {};

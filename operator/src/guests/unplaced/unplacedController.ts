@@ -107,7 +107,7 @@ export class UnplacedController implements Controller {
     });
   }
 
-  /** Returns the gated Pods that have no room yet, by task group. Gangs and borrowers need their gates. */
+  /** Returns the gated Pods that have no hold, by task group. Gangs and borrowers need their gates. */
   #candidatesByGroup(due: readonly PendingTask[]): readonly Candidate[][] {
     const { world, holds } = this.#options;
     const held = lazy(() => new Set(holds.list().filter(servesInstance).map(holdKey)));
@@ -132,7 +132,7 @@ export class UnplacedController implements Controller {
     const limits = { use, ledger: afterStart(ledger, group, instance) };
     const task = { ...taskViewOf(pod), jobKey: undefined };
     // Mezzo could not evict a production Pod that is bound above the limit of a pool. So for such a
-    // Pod, every pool with a limit on its resources counts as full.
+    // Pod, every pool with a limit on its resources counts as full: `unbound` adds to its use.
     const unbound = group.tier === 'production' ? hugeAmountsOf(task.resources) : {};
     const hasQuota = (pool: string): boolean => fitsLimits(limits, task, { pool, unbound });
     const recorded = asAdmittedGuest(pod, { instance, group, unplaced: true }, clock.nowMs());
@@ -161,7 +161,7 @@ export class UnplacedController implements Controller {
 const hugeAmountsOf = (resources: Resources): Resources =>
   Object.fromEntries(Object.keys(resources).map((name) => [name, 2 ** 52]));
 
-/** Such a kubelet still starts some Pods, for example the one that sets up the node's network. */
+/** An unready kubelet still starts some Pods, such as the one that sets up the node's network. */
 const reportsNotReady = ({ spec }: Node): boolean =>
   spec?.taints?.some(
     ({ key, effect }) => key === 'node.kubernetes.io/not-ready' && effect === 'NoSchedule',

@@ -1,7 +1,8 @@
 /**
  * The members of a gang communicate faster if they run close together. `closestSites` proposes sets
- * of agents for that. Here a *level* is a topology label, such as the block or the rack, and a *domain* is
- * the agents with one value of it. The members come in *batches* of equal tasks.
+ * of agents for that. A *level* is a topology label, such as the rack, and a *domain* is the agents
+ * with one value of it. An *area* is agents on which the gang may run together, such as one pool.
+ * The type `Domain` is any list of agents. The members come in *batches* of equal tasks.
  */
 
 import { isAuxiliary, type MemberBatch } from '../../../../common/model/gang.ts';
@@ -15,7 +16,6 @@ import type { Domain } from './draftFreeRoom.ts';
 import type { Whole } from './draftRoom.ts';
 import type { Forecast } from './forecast.ts';
 
-/** A place at which a gang may start. */
 export interface Site {
   /** The agents for the first batch of members. */
   readonly agents: Domain;
@@ -25,7 +25,7 @@ export interface Site {
 
 /** The number of domains of one level that are tried, the fullest and the emptiest in equal parts. */
 const MAX_TRIED = 32;
-const MAX_COUNTED = 1_000_000;
+const MAX_MEMBERS_COUNTED = 1_000_000;
 const NO_LABEL = false;
 
 type Levels = readonly string[];
@@ -33,16 +33,16 @@ type Levels = readonly string[];
 type RoomIn = (agents: Domain) => number;
 
 /**
- * Returns the topology levels of an unstarted gang that any agent has, the widest first. The gang's
- * preferred key goes before the first level that has more domains.
+ * Returns the levels that any agent has, the widest first. The gang's preferred key goes before the
+ * first level that has more domains. The list is empty once a member runs or has a hold.
  */
-export function levelsOf(whole: Whole | undefined, domains: readonly Domain[]): Levels {
-  if (whole === undefined || whole.members.length > 0) return [];
-  const { levels: shared = [], preferredTopologyKey: own } = whole;
-  const exists = (key: string) => domains.flat().some(({ attributes }) => key in attributes);
+export function levelsOf(gang: Whole | undefined, areas: readonly Domain[]): Levels {
+  if (gang === undefined || gang.members.length > 0) return [];
+  const { levels: shared = [], preferredTopologyKey: own } = gang;
+  const exists = (key: string) => areas.flat().some(({ attributes }) => key in attributes);
   const levels = shared.filter(exists);
   if (own === undefined || levels.includes(own) || !exists(own)) return levels;
-  const countOf = (keys: Levels) => divide(domains.flat(), keys).length;
+  const countOf = (keys: Levels) => divide(areas.flat(), keys).length;
   const wider = levels.filter((_key, at) => countOf(levels.slice(0, at + 1)) <= countOf([own]));
   return levels.toSpliced(wider.length, 0, own);
 }
@@ -63,29 +63,31 @@ const divide = (agents: Domain, levels: Levels): Domain[] =>
 
 /**
  * Yields the sites that seem to have free room for a gang: those of the narrowest level first, and
- * within a level the fullest. Last come the undivided `domains`. Before a whole domain, it yields the
- * fewest of that domain's subdomains that have enough room.
+ * within a level the fullest. Last come the whole areas. Only the first batch must fit in a domain.
+ * Before a domain, it yields the fewest of that domain's subdomains that have enough room.
  *
  * Example: a gang of 5 finds racks with room for 4, 3 and 1. It takes the first and the last.
  */
 export function* closestSites(
   forecast: Forecast,
   batches: readonly MemberBatch[],
-  { domains, levels }: { readonly domains: readonly Domain[]; readonly levels: Levels },
+  { domains: areas, levels }: { readonly domains: readonly Domain[]; readonly levels: Levels },
 ): Generator<Site> {
   const { group, count } = batches[0] as MemberBatch;
+  // `roomWhenEmpty` counts the tasks that fit in `total`, so `total` is here the room that is free.
+  // The forecast shows the room of leaving tasks as free too, but the gang would wait for it.
   const freeOn = memoize((agent: AllocatorAgent) => {
     const leaving = resourcesOf(forecast.leavingFrom(agent.id));
     const total = subtract(forecast.hostFor(agent, group).resources, leaving);
     return { id: agent.id, attributes: agent.attributes, total };
   });
-  const counting = { cluster: forecast.cluster, enough: MAX_COUNTED };
+  const counting = { cluster: forecast.cluster, enough: MAX_MEMBERS_COUNTED };
   const rooms = new Map<Domain, number>();
   const roomIn: RoomIn = (agents) =>
     entryOf(rooms, agents, () => roomWhenEmpty(agents.map(freeOn), group, counting));
   const takesMember = (agent: AllocatorAgent): boolean =>
     fits(group.resources, freeOn(agent).total) && obstacleOn(forecast, group, agent) === undefined;
-  const usable = domains.map((agents) => agents.filter(takesMember));
+  const usable = areas.map((agents) => agents.filter(takesMember));
   // Auxiliary members, such as a launcher, need not be close to the others.
   const countOfAll = batches.reduce(
     (sum, batch) => sum + (isAuxiliary(batch.group.gang) ? 0 : batch.count),
@@ -101,7 +103,8 @@ export function* closestSites(
     forecast.visits += usable.flat().length;
     const skippedInMiddle = Math.max(0, roomy.length - MAX_TRIED);
     const fullestAndEmptiest = roomy.toSpliced(MAX_TRIED / 2, skippedInMiddle);
-    // Try subdomains for the first batch alone, whose gaps the others may fit into, and then for all.
+    // With batches of 4 and 2, first choose subdomains for 4 members, because the other 2 may fit
+    // in the room that is left there. Then choose for 6. The narrowest level has no subdomains.
     const memberCounts = narrower.length === 0 ? [] : new Set([count, countOfAll]);
     for (const agents of fullestAndEmptiest) {
       for (const members of memberCounts)
@@ -111,6 +114,7 @@ export function* closestSites(
   }
 }
 
+/** An agent is near if it shares a domain of the last of `levels` with one of `agents`. */
 function siteOn(agents: Domain, levels: Levels): Site {
   const paths = new Set(agents.map((agent) => pathOf(agent, levels)));
   return { agents, isNear: (agent) => paths.has(pathOf(agent, levels)) };

@@ -24,8 +24,9 @@ import { MAX_VICTIMS } from './searchVictims.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
 
 /**
- * Finds room for one task after its usual search has `failed`, in one pool after another. A task
- * for which waiting brings more victims waits instead. Gangs take no part, on either side.
+ * Finds room for one task after its usual search has `failed`, in each pool whose guarantee would
+ * cover it ahead of lower ranks. If more tasks become possible victims later (`changesAtMs`), the
+ * task waits instead. Gangs take no part, on either side. `books` is unset if it cannot reclaim.
  */
 export function draftOverLowerPriorities(
   state: PreemptionState,
@@ -50,7 +51,7 @@ export function draftOverLowerPriorities(
   return { ...failed, noPlan, changesAtMs };
 }
 
-/** Makes `expectEnd` put a removed task back into the forecast. */
+/** `expectEnd` takes a task out of the forecast and charges its budget. This value undoes that. */
 const KEEPS_RUNNING = -1;
 
 const isGuaranteedAt = (level: Level): boolean => coverAt(level) === 'guaranteed';
@@ -91,7 +92,7 @@ function draftInPool(
   return { ...found, rules };
 }
 
-/** Removes and returns the lower priorities that keep the task out of a guarantee, at any level. */
+/** Removes all lower priorities, puts back those that block no guarantee, and returns the rest. */
 function makeRoomInGuarantee(state: PreemptionState, group: TaskGroup, wanted: Wanted) {
   const countGuaranteedLevels = () =>
     new Rights(state, group, wanted).taker?.levels.filter(isGuaranteedAt).length;

@@ -4,6 +4,7 @@
  * - `taskSizeFor`: will this outstanding offer become tasks, and of which size?
  * - `oneTaskOf`: to which size can an offer be *cut*, so that other roles get the rest of the agent?
  * - `isScrap`: is this room too small for any of the framework's tasks?
+ * A *line* is equal tasks that it waits for. It `hasBorrowed` once it has launched a revocable one.
  */
 
 import type { RolePath } from '../../../../common/model/ids.ts';
@@ -111,7 +112,7 @@ export class OfferUse implements OfferCuts {
     return sizes.find((size) => copiesIn(resources, size) > mostLeftUnused(size));
   }
 
-  /** Returns the size of one task on the offer. There may be new work, so unused offers do not rule it out. */
+  /** Returns the size to cut the offer to. There may be new work, so unused offers do not count. */
   oneTaskOf(whole: PlannedOffer): Resources | undefined {
     const history = this.#owner.historyOf(whole.role);
     if (history.neededWhole.has(this.poolOf(whole))) return whole.resources;

@@ -4,7 +4,8 @@
  * 2. A *partial* hold, on no more than the old task's room. The successor must find the rest.
  * 3. No room.
  *
- * Without a whole hold, the successor may still get a promise of quota.
+ * Without a whole hold, the successor may still get a promise of quota. `replacement` is what Mezzo
+ * has recorded since the stop. `facts.live` is the old task until it counts as ended.
  * Example: an update replaces a task of 2 CPUs by one of 3, and must preempt for the third. The
  * successor has a partial hold of 2 CPUs meanwhile.
  */
@@ -33,7 +34,7 @@ export interface SuccessorFacts extends Observation {
 
 type Whole = HoldRequest & Pick<PromisedStart, 'tier' | 'revocable'>;
 
-/** Returns the hold that a successor needs now, and the event that records this in its replacement. */
+/** Returns the event for `decideReplacement`. Its `request` is the successor's present hold. */
 export function decideSuccessorHold(replacement: Replacement, facts: SuccessorFacts) {
   const { jobKey, old, successor } = replacement;
   // Prefer the size of the pending task. The job's template may have changed again since the
@@ -71,7 +72,6 @@ export function decideSuccessorHold(replacement: Replacement, facts: SuccessorFa
 export const evictedPodOf = ({ old, cause }: Replacement): Pick<Hold, 'movedPod'> =>
   CAUSES[cause].isEvicted || old.stored ? { movedPod: old.pod.metadata.uid ?? '' } : {};
 
-/** Returns a whole hold if possible, or else a partial one, or else undefined. */
 function bestRequest(
   whole: Whole,
   replacement: Replacement,
@@ -114,7 +114,7 @@ function bestRequest(
 const isUpdate = ({ old, cause, isForRollout = false }: Replacement, facts: SuccessorFacts) =>
   old.pod.guest ? facts.hasOtherRevision || isForRollout : !CAUSES[cause].isEvicted;
 
-/** Whether the old task's quota is still there for its successor. Above a limit, only in an update. */
+/** The old task's quota lapses once others may have taken it. Above a limit, only updates keep it. */
 const keepsQuota = (replacement: Replacement, facts: SuccessorFacts): boolean =>
   !replacement.hasLapsed && (!replacement.wasOverCommitted || isUpdate(replacement, facts));
 
@@ -125,6 +125,7 @@ function quotaFrom(
   facts: SuccessorFacts,
 ): Pick<HoldRequest, 'replaces' | 'inherits'> {
   const { old, cause, state, hasLapsed, wasOverCommitted } = replacement;
+  // `replacedBy` is undefined if the successor has another role or a higher tier.
   const quota = cause === 'presumed' ? undefined : replacedBy(rank, old);
   if (quota === undefined) return {};
   const { agent, role, tier, resources, revocable, reserved } = old;
@@ -138,7 +139,8 @@ function quotaFrom(
 /**
  * Returns the quota to set aside for a successor without a whole hold. There are two reasons: Mezzo
  * has planned the replacement, or the successor has lost its room but may keep the quota. The
- * amount is what the update checked before it stopped the old task, or else what that task had.
+ * amount is at most what the update has checked, or what the old task had if victims are needed.
+ * If Mezzo has evicted a guest for the Pods of a new ReplicaSet (`heir`), it is their full size.
  */
 function promiseOf(
   replacement: Replacement,

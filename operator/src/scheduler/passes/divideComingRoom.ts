@@ -33,7 +33,7 @@ export function divideComingRoom(
     forecast.leaving(),
     ({ agent }) => poolOf(forecast.agents.get(agent)).name,
   );
-  // Each list has its next task last, so that `pop` removes it.
+  // Each list has the tasks of one of `productionRivals`, the next task last for `pop`.
   const waiting = rivals.map((tasks) => tasks.toReversed());
   const maxVisits = forecast.visits + MAX_VISITS;
   return forecast.pools.flatMap(({ name: pool }) => {
@@ -93,6 +93,7 @@ function divideIn(
     stopsNothing: true,
     ...(forecast.pools.length > 1 && { agents: new Set(inPool()) }),
   };
+  // Order the roles by what they will hold once the leaving tasks have ended.
   const order = new RoleOrder(shares, resourcesOf(leaving));
   for (const { role, resources, revocable } of leaving)
     order.credit(role, add(resources, revocable));

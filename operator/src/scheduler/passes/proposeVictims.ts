@@ -115,7 +115,7 @@ export async function preemptForUpdate(
   if (stored.length === 0) workload.requestReport();
 }
 
-/** Searches beside all holds, and if that needs victims, also in the room of holds that would yield. */
+/** Searches beside all holds, and if no room is free, again without those that yield (`displaces`). */
 function searchForUpdate(tools: PlanTools, question: VictimQuestion) {
   const { group, candidates, count, sinceMs } = question;
   const replaces = candidates.slice(0, count);
@@ -138,7 +138,7 @@ function searchForUpdate(tools: PlanTools, question: VictimQuestion) {
 const isSurplus = ({ pod }: TaskView): boolean =>
   pod.metadata.annotations?.[ANNOTATION.intent] === 'kill';
 
-/** Marks a successor that is larger than its old task. It replaces a live task, so their number needs no bound. */
+/** Marks a successor that is larger than its old task. It adds no task, so no bound is needed. */
 const asGrowing = memoize((group: TaskGroup): TaskGroup => ({ ...group, growsTo: Infinity }));
 
 /**
@@ -154,6 +154,7 @@ function planSuccessors(
   const limits = openLimits(tools, group.jobKey, count);
   const { forecast } = state;
   const mayUseLeaving = group.tier === 'production' && forecast.hasLeaving;
+  // The update stops the `dropped` tasks without successors, so their room counts as free.
   for (const task of inForecast(state, question.dropped ?? [])) expectEnd(state, task);
   // Of the room that large tasks and gangs accumulate, the update must leave `kept` alone.
   const { usable, kept } = splitAccumulations(tools, state, group);
@@ -171,8 +172,8 @@ function planSuccessors(
     const needs = groupOf?.(old) ?? group;
     const successor = fits(needs.resources, old.resources) ? needs : asGrowing(needs);
     const terms = { times, fairShareVictims };
-    // If an earlier successor found no room on any agent, search only the agent of this old task.
-    // Stopping this task frees no room on other agents.
+    // Without `groupOf`, all successors are equal. If one has found no room, the next can find some
+    // only on the agent of its own old task.
     const hasEqualFailed = failures.length > 0 && groupOf === undefined;
     const agentLimit = hasEqualFailed ? { agents: new Set([old.agent]) } : {};
     const ending = inForecast(state, [old]);

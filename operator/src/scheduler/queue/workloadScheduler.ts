@@ -267,7 +267,7 @@ export class WorkloadScheduler implements OwnScheduler {
     ];
   };
 
-  /** Wakes the lines that the latest changes of the ledger may help. */
+  /** Wakes the lines that the ledger's changes may help. A workload with a hold leaves its backlog. */
   wake(news: LedgerNews): void {
     for (const key of this.poolWaits.review(news.holds)) this.#queue.requeue(key);
     for (const holds of news.holds.values())
