@@ -43,7 +43,6 @@ const NO_SUMS: Sums = {
   offered: NO_RESOURCES,
 };
 
-/** The contribution of one live task. */
 export const taskSums = (task: TaskView, used: Sums['used']): Sums => ({
   tasks: 1,
   allocated: task.resources,
@@ -117,7 +116,6 @@ export class Tallies extends Map<string, Tally> {
     return this.get(key)?.sums() ?? NO_SUMS;
   }
 
-  /** Adds or removes a part, and returns the tally of the key. */
   add(key: string, part: Sums, sign: 1 | -1 = 1): Tally {
     const tally = entryOf(this, key, () => new Tally());
     tally.add(part, sign);

@@ -1,5 +1,4 @@
-// Orders the pending tasks within one role. `nextTurnOf` reads a task's sort keys, and `byTurn`
-// compares them.
+// Orders the pending tasks within one role, by the sort keys in a `Turn`.
 
 import type { RolePath } from '../../../common/model/ids.ts';
 import { type PendingTask, type TaskGroup } from '../../../common/model/job.ts';
@@ -9,7 +8,7 @@ import { byUser, shareOf, type UserShares, type UserStanding } from './userShare
 
 /** The data needed to sort the jobs of a role. Shares matter only under `jobOrder: fair`. */
 export interface JobShares {
-  /** Returns how many waiting tasks of the group's service are essential. Default: none. */
+  /** Returns how many waiting tasks of the group's service are essential, for their rank. */
   readonly lackedBy?: (group: TaskGroup) => number;
   /** True if the task replaces a service's task that a drain has evicted and left without room. */
   readonly isDrained?: ((task: PendingTask) => boolean) | undefined;

@@ -15,7 +15,6 @@ import { type ChargedTask, unreserved } from './quotaUse.ts';
 export interface QuotaVeto extends Veto {
   /** Set for a veto by a limit. Returns the exceeded limits, for a pending report. */
   readonly causes?: () => readonly WaitCause[];
-  /** The name of the lacking resource. */
   readonly resource: string;
   /** The role whose limit causes the veto, if one does. */
   readonly limitOf?: string | undefined;

@@ -12,8 +12,9 @@ interface RankedNode extends ShareNode {
 }
 
 /**
- * Predicts the order in which the allocator would serve roles if their allocations changed. At the
- * level of two roles, one below its guarantee goes first, or else the one with the lower weighted share.
+ * Predicts the order in which the allocator would serve roles after `charge` and `credit`, which
+ * change only copies of the role tree's nodes. Two roles are compared where their paths split. One
+ * below its guarantee goes first, or else the one with the lower weighted share.
  */
 export class RoleOrder {
   readonly #tree: ShareTree;
@@ -28,11 +29,11 @@ export class RoleOrder {
   }
 
   charge(role: RolePath, amounts: Resources): void {
-    for (const node of this.#pathOf(role)) this.#rank(node, add(node.allocated, amounts));
+    for (const node of this.#pathOf(role)) this.#update(node, add(node.allocated, amounts));
   }
 
   credit(role: RolePath, amounts: Resources): void {
-    for (const node of this.#pathOf(role)) this.#rank(node, subtract(node.allocated, amounts));
+    for (const node of this.#pathOf(role)) this.#update(node, subtract(node.allocated, amounts));
   }
 
   /** Returns a negative number if `left` goes first, and 0 for a tie. */
@@ -53,19 +54,19 @@ export class RoleOrder {
 
   #pathOf(role: RolePath): readonly RankedNode[] {
     return entryOf(this.#paths, role, () =>
-      this.#tree.nodesOf(role).map((node) => this.#enter(node)),
+      this.#tree.nodesOf(role).map((node) => this.#copyOf(node)),
     );
   }
 
-  #enter(node: ShareNode): RankedNode {
+  #copyOf(node: ShareNode): RankedNode {
     return entryOf(this.#nodes, node.id, () => {
       const ranked = { ...node, share: 0, isBelowGuarantee: false };
-      this.#rank(ranked, ranked.allocated);
+      this.#update(ranked, ranked.allocated);
       return ranked;
     });
   }
 
-  #rank(node: RankedNode, allocated: Resources): void {
+  #update(node: RankedNode, allocated: Resources): void {
     node.allocated = allocated;
     node.share = (shareOf(allocated, this.#tree.total) * 1000) / node.weightMilli;
     node.isBelowGuarantee = Object.keys(subtract(node.guarantees, allocated)).some(

@@ -21,7 +21,7 @@ const NO_INSTANCE = -1;
  * to other waiting tasks. So the launcher will refuse no placed task.
  */
 export class RoundLimits {
-  /** The tasks that the round has placed. They are launched at its end. */
+  /** The caller adds each task that it places, and the limits then count it as used. */
   readonly placed: Charge[] = [];
   readonly #use: LimitUse;
   readonly #ledger: () => QuotaLedger;
@@ -55,15 +55,15 @@ export class RoundLimits {
    * True if the task stays within all limits. New work must leave all promised quota unused.
    *
    * A task that starts in its hold has a promise of its own. If two such tasks need 4 CPUs each and the
-   * limit has fallen to 6, they must not block each other. So such a task leaves only the quota that
-   * successors inherit from their old tasks, and that of the gang members which start with it.
+   * limit has fallen to 6, they must not block each other. So of the others' promises it respects
+   * only what successors inherit from their old tasks, and those of gang members starting with it.
    */
   allows(
     { group, instance }: PendingTask,
     charge: Charge,
     { hold, isOnHeldAgent }: { readonly hold: Hold | undefined; readonly isOnHeldAgent: boolean },
   ): boolean {
-    const keptForOthers = (limit: Limit) =>
+    const promisesToOthers = (limit: Limit) =>
       keptFrom(entriesUnder(this.#ledger(), limit), group, instance);
     const isReadyInSameJob = ({
       jobKey,
@@ -79,7 +79,7 @@ export class RoundLimits {
     };
     const task = { ...charge, inherits: hold?.inherits };
     const overrun = findOverrun(this.#use, task, (limit) =>
-      promisedIn(keptForOthers(limit), limit, partToLeave),
+      promisedIn(promisesToOthers(limit), limit, partToLeave),
     );
     return !overrun;
   }

@@ -24,7 +24,6 @@ export class StepSearch {
     this.#begun = [this.whole];
   }
 
-  /** The number of agents that the searches have read so far. */
   get scanned(): number {
     return this.#begun.reduce((sum, { scanned }) => sum + scanned, 0);
   }

@@ -8,7 +8,7 @@ interface WaitFacts {
   readonly isPreempted: boolean;
   /** All Pods of the Job. */
   readonly pods: readonly GuestPod[];
-  /** The deadline that the Job's author has set. */
+  /** The duration that the Job's author has set as its deadline. */
   readonly ownMs: number;
   /** When a Pod of the Job was last seen running. That Pod may be gone by now. */
   readonly seenRunningMs: number | undefined;
@@ -16,13 +16,13 @@ interface WaitFacts {
 }
 
 /** A shorter time without a running Pod is only the change from one Pod to the next. */
-const CHANGE_MS = 2_000;
+const MAX_GAP_BETWEEN_PODS_MS = 2_000;
 
 const startMsOf = (pod: GuestPod): number | undefined => timeOf(pod.status?.startTime);
 
 function endMsOf(pod: GuestPod): number {
   const startMs = startMsOf(pod);
-  if (startMs === undefined) return 0;
+  if (startMs === undefined) return 0; // It never ran.
   return killRequestedMs(pod) ?? timeOf(exitOf(pod)?.finishedAt) ?? startMs;
 }
 
@@ -44,7 +44,7 @@ export function decideWaitStart(facts: WaitFacts): number | undefined {
   if (running.length > 0) return undefined;
   const lastEndMs = pods.reduce((last, each) => Math.max(last, endMsOf(each)), 0);
   // The clock of a node may be ahead, so an end in the future delays nothing.
-  const hasJustEnded = lastEndMs <= nowMs && nowMs - lastEndMs < CHANGE_MS;
+  const hasJustEnded = lastEndMs <= nowMs && nowMs - lastEndMs < MAX_GAP_BETWEEN_PODS_MS;
   if (hasJustEnded) return undefined;
   return Math.min(nowMs, Math.max(createdMsOf(pod), lastEndMs, seenRunningMs));
 }

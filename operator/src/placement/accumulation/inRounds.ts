@@ -1,9 +1,9 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 
 /**
- * Calls `tryPlace` for each item. If the task group has a topology spread constraint, retries the
- * failed items until a round places nothing. Such a constraint can refuse a second task on an agent
- * until other agents have tasks too. The parts of a gang may depend on each other in the same way.
+ * Calls `tryPlace`, which returns true on success, for each item. Under a topology spread, which
+ * can refuse a second task on an agent until others have one, it retries the failed items until a
+ * round places nothing. So it does for a gang with unlike parts, which may depend on each other.
  */
 export function inRounds<Item>(
   { placement, gang }: TaskGroup,

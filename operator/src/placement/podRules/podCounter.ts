@@ -1,6 +1,6 @@
-// Builds the `PodCounter`s for Pod affinity and anti-affinity. A counter says which Pods a rule counts
-// in each topology domain. Its `lookups` are queries of an index that find these Pods without reading
-// all Pods, and counters with an equal `shape` share their counts.
+// Builds the `PodCounter`s for Pod affinity and anti-affinity. A Pod counts once in its node's
+// domain for each key that `topologyKeysOf` returns. Any one of the `lookups` finds all such Pods
+// in an index. Counters of equal `shape` share their counts. *Lost* Pods are those of dead nodes.
 
 import { selects } from '../../../../common/model/labelSelector.ts';
 import type {
@@ -13,10 +13,7 @@ import type { Namespaces, PodCounter, PodLookup } from './seen.ts';
 type Neighbour = Pick<PodPlacement, 'namespace' | 'labels' | 'countsLostPods'>;
 type Selection = Omit<PodTerm, 'topologyKey'>;
 
-/**
- * True if the affinity term selects the Pod.
- * Source: Kubernetes `AffinityTerm.Matches`.
- */
+/** True if the affinity term selects the Pod. Source: Kubernetes `AffinityTerm.Matches`. */
 export function termMatchesPod(term: Selection, pod: Neighbour, cluster: Namespaces): boolean {
   const isInNamespaces =
     term.namespaces.includes(pod.namespace) ||
@@ -63,9 +60,9 @@ export function matchingAll(terms: readonly PodTerm[], countsLostPods = false): 
 }
 
 /**
- * The index `avoids` finds the Pods whose anti-affinity may select a new Pod. This function returns the
- * values under which it lists a Pod with these terms: `ANY`, and for each term its namespace with one
- * label that it requires, such as `shop app=web`. Several namespaces count as `ANY`, to limit the pairs.
+ * Returns the values under which the index `avoids` lists a Pod with these anti-affinity terms.
+ * `ANY` alone finds every such Pod. Each term adds its namespace and one label that it requires, as
+ * in `shop app=web`. A term for several namespaces has `* app=web`, to limit the number of values.
  */
 export const avoidedValues = (terms: readonly PodTerm[]): readonly string[] => [
   ANY,

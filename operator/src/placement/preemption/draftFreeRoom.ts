@@ -15,8 +15,7 @@ import type { Draft } from './spareVictims.ts';
 /** Agents on which a gang could run together, such as those of one pool or zone. */
 export type Domain = readonly AllocatorAgent[];
 
-/** The visits that it costs to try one agent in one round of `fill`. */
-const AGENT_VISITS = 4;
+const VISITS_PER_AGENT_TRIED = 4;
 
 /** Returns the position of the agent's pool in the order in which the group prefers pools. */
 export const stepOf = (group: TaskGroup, agent: AllocatorAgent | undefined): number =>
@@ -32,7 +31,6 @@ export function preferenceFor(forecast: Forecast, group: TaskGroup, agent: Alloc
   return [poolPosition, -affinityScore, blame, unusedDevices, -reservedPart];
 }
 
-/** Returns the highest `blameOn` in a domain. */
 export function blameIn(forecast: Forecast, group: TaskGroup, agents: Domain): number {
   const context = forecast.contextOf(group);
   if (!context.failures?.size) return 0;
@@ -129,7 +127,8 @@ function fill(
         return isOfDomain ? 'mayTakeMore' : 'full';
       }
       drafts.push({ placed: forecast.place(group, agent), victims: [] });
-      // A service that needs GPUs or other scarce devices packs its tasks. Only its last one spreads.
+      // A service that spreads moves on after each task. One that needs scarce devices packs its
+      // tasks instead, and moves on only before its last task, if all others share this agent.
       const isLastNext = drafts.length === count - 1;
       const maySpread = isLastNext || !forecast.isPackedService(group);
       const hasCrowdedAgent = maySpread && forecast.crowdingOn(group, agent.id) > 0;
@@ -139,7 +138,7 @@ function fill(
   };
   while (drafts.length < count) {
     const placedBefore = drafts.length;
-    forecast.visits += AGENT_VISITS * remaining.length;
+    forecast.visits += VISITS_PER_AGENT_TRIED * remaining.length;
     const forNextRound: AllocatorAgent[] = [];
     for (const agent of remaining) {
       const outcome = fillAgent(agent);

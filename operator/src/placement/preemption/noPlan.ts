@@ -1,5 +1,3 @@
-/** Explains why the search for victims has found no room. */
-
 import type {
   EvictionBlocker,
   RefusingNodes,
@@ -40,9 +38,9 @@ export interface FailedSearch {
 }
 
 /**
- * Explains why `searchAgents` has failed. The search may have met a disruption budget, a refused
- * eviction or an exempt task. This function then repeats the search without those
- * restrictions. If the second search finds room, the restrictions are the cause.
+ * Explains why `searchAgents` has failed, in which case it returns a Map of the obstacles. If it
+ * met a disruption budget, a refused eviction or an exempt task (`hasMetLimit`), it is repeated
+ * without all three restrictions. If it then finds room, they are the cause.
  */
 export function explainFailures(searches: readonly FailedSearch[]): NoPlan {
   const all: Failures = new Map();
@@ -60,6 +58,7 @@ export function explainFailures(searches: readonly FailedSearch[]): NoPlan {
   return whyNoHelp(all);
 }
 
+/** Returns a cause if the room of the allowed victims would be kept free for a guarantee. */
 function guaranteeInTheWay(failures: Failures): readonly WaitCause[] {
   const held = failures.values().find(({ failure }) => failure.veto.code === 'HeldForGuarantee');
   if (!held?.failure.veto.detail) return [];

@@ -1,8 +1,9 @@
 /**
  * A gang can have several *parts*, such as workers and a launcher, each with its own size and rules.
  * This file says in which pools the parts may run. If the gang `choosesPool`, every part that can run
- * in the chosen pool must do so, unless the part is *auxiliary*. A *domain* is a set of agents on
- * which a gang could run together, and a *batch* is a number of equal members.
+ * in the chosen pool must do so, except an *auxiliary* part: one without devices in a gang that
+ * needs some. A *domain* is a set of agents on which a gang could run together, and a *batch* is a
+ * number of equal members.
  */
 
 import { isAuxiliary, type MemberBatch } from '../../../../common/model/gang.ts';
@@ -24,8 +25,8 @@ export const mustJoin = (forecast: Forecast, group: TaskGroup, pool: string): bo
   followsGang(group) && canUse(forecast, group, pool);
 
 /**
- * Keeps the domains whose pool all parts can use, and that are large enough for the first batch. If
- * there is no such domain, keeps all.
+ * Keeps the domains whose pool every part that follows the gang can use, and that could run the
+ * first batch if they were empty. If there is no such domain, keeps all.
  */
 export function inSharedPools(
   forecast: Forecast,

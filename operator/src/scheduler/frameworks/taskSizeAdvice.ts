@@ -12,7 +12,7 @@ import { type StoredCondition, withCondition } from '../../runtime/rules/conditi
 import type { FrameworkDemand } from './frameworkDemand.ts';
 import { SUPPRESS_MS } from './heldOffers.ts';
 
-/** A Framework has this condition only while it is False. */
+/** The condition is never True: it is removed instead. */
 const DEMAND_KNOWN = 'DemandKnown';
 
 /** Says what a silent framework gets, and what to do about it. */
@@ -26,7 +26,8 @@ export function adviseTaskSize(lastTask: Resources | undefined): string {
 
 /**
  * Returns the Framework's new conditions, or undefined if they stay. The advice appears once a silent
- * framework has asked for offers for a moment, and stays until it is followed.
+ * framework has asked for offers for `SUPPRESS_MS`. It is removed when the framework states a size,
+ * or when stating one would gain nothing, as reclaim is off and its tier is not `production`.
  */
 export function withAdvice(
   { metadata, spec, status: { conditions = [] } = {} }: FrameworkObject,

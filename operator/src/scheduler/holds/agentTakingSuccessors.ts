@@ -4,9 +4,8 @@ import { POD_LIMIT } from '../../placement/fitChecks.ts';
 import type { World } from '../../runtime/world.ts';
 
 /**
- * An agent can take a successor if its `unschedulableReason` is in this set. `undefined` means
- * schedulable. The Pod limit is no obstacle, because the old task frees a Pod slot. A taint is no
- * obstacle, because the successor usually has the old task's tolerations.
+ * The values of `unschedulableReason` that do not keep a successor away: none, a taint (it usually
+ * has the old task's tolerations), and the Pod limit (the old task frees a Pod slot).
  */
 const MAY_TAKE_SUCCESSOR: ReadonlySet<string | undefined> = new Set([
   undefined,

@@ -74,9 +74,9 @@ interface Entry {
 
 /**
  * Builds the list of holds. Each source, such as preemptions or updates, adds its requests in order
- * of precedence, and the book turns each request into a hold. `table` caches the results:
- * `table.row(key, inputs, derive)` calls `derive` only if the inputs, or the objects that it has
- * named as `topics`, have changed.
+ * of precedence, and the book turns each request into a hold. A hold is *whole* if it covers all
+ * that its instance needs, and else *partial* or *growing*. `table.row(key, inputs, derive)` caches
+ * a result until the inputs change, or an agent or instance that `derive` has put in `topics`.
  */
 export class HoldBook {
   readonly table: HoldTable;
@@ -163,12 +163,12 @@ function holdOf(
   const { victims, id: _id, needs = request.resources, ...target } = request;
   const here = victims.filter(({ agent }) => agent === request.agent);
   const usedByVictims = subtract(resourcesOf(here), reservedForOthers(here, request, rules));
-  const borrowed = here.map(({ revocable }) => revocable);
+  const revocableOfVictims = here.map(({ revocable }) => revocable);
   const state = stateOf(request, verdict);
   const isGrowing = request.purpose.covers === 'growing' && state !== 'usable';
   const resources = subtract(request.resources, sumOf([usedByVictims, deferred]));
-  // The quota that is set aside. A hold that yields only to guarantees gets the instance's full size.
-  // Any other gets what it requests, which for a weaker hold is only the room that it has found.
+  // The quota that is set aside. A hold that gives up its room only for a guarantee is promised the
+  // instance's full size. Any other is promised what it requests, which may be less.
   const promised = request.purpose.yieldsTo === 'guarantees' ? needs : request.resources;
   const { revocable = NO_RESOURCES } = request;
   const needsPodSlot = here.length === 0 && !isGrowing;
@@ -177,14 +177,15 @@ function holdOf(
     state,
     resources,
     promise: { resources: promised, revocable, replaces: victims.map(taskAllocation) },
-    ...(request.revocable && { revocable: subtract(request.revocable, sumOf(borrowed)) }),
+    ...(request.revocable && { revocable: subtract(request.revocable, sumOf(revocableOfVictims)) }),
     podSlots: needsPodSlot ? 1 : 0,
   };
 }
 
 /**
- * Returns the reserved room that the victims on one agent free, and that `role` may not use. A role
- * shares the reservations of its ancestors with their other sub-roles.
+ * Returns the room in Reservations that the victims on one agent free, and that `role` may not use.
+ * Which Reservation a task uses depends on the other tasks, so this charges the agent's tasks with
+ * and without the victims, and takes the difference. A role may use its ancestors' Reservations.
  */
 function reservedForOthers(
   victims: readonly TaskView[],
@@ -208,7 +209,7 @@ function reservedForOthers(
   return min(reserved, subtract(unusablePartOf([...staying, ...others]), unusablePartOf(staying)));
 }
 
-/** Returns the state that a pass has decided, unless the hold is empty or not ready for a start. */
+/** Returns the verdict, unless the hold is empty, not ready, or not meant for a start. */
 function stateOf(request: HoldRequest, verdict: HoldState): HoldState {
   const { purpose, resources, needs = resources, victims } = request;
   if (verdict === 'idle' || (purpose.covers === 'part' && isEmpty(resources))) return 'idle';

@@ -35,8 +35,9 @@ export function roomWithoutVictims(
   const givenUp = tools.holds
     .allRequests()
     .filter((hold) => hold.jobKey === key && isAsked(hold.instance));
+  // Build a private forecast without those holds, and without the workload's accumulated room.
   const state = gatherPreemption({ ...tools, holds: holdsBeside(tools, givenUp, new Set([key])) });
-  // The old task of a successor ends in any case.
+  // The old task of a successor (`movedPod`) ends in any case, so take it out of the forecast.
   for (const { victims, movedPod: oldUid } of givenUp)
     for (const old of victims) if (old.pod.metadata.uid === oldUid) expectEnd(state, old);
   const waiting = [...tools.scheduler.front(), ...successors.map(({ task }) => task)].filter(
@@ -47,6 +48,7 @@ export function roomWithoutVictims(
   const found: PlannedTask[] = [];
   const searches = first.group.gang ? [[first, ...rest] as const] : byGroup(waiting);
   for (const tasks of searches) {
+    // With `displaces`, `due` lists every plan, even one in free room. `isWhole` means a gang.
     const { due, isWhole } = planRoom(tools, state, { tasks, queues: [], displaces: true });
     const isServed = isWhole ? due.length > 0 : due.length === tasks.length;
     if (!isServed || due.some(({ plan }) => plan.victims.length > 0)) return undefined;
@@ -77,7 +79,7 @@ export function spareNeedless(
 ): Spared {
   const state = gatherPreemption(tools);
   const rescind: OfferId[] = [];
-  const changed = records.flatMap((record) => {
+  const changedRecords = records.flatMap((record) => {
     const holder = state.placed.get(holdKey({ ...record, jobKey }));
     if (holder === undefined) return [];
     const { group, agent } = holder;
@@ -99,7 +101,7 @@ export function spareNeedless(
     }
     return spared.length > 0 ? withoutVictims(record, spared) : [];
   });
-  return { records: changed, rescind };
+  return { records: changedRecords, rescind };
 }
 
 /** Sorts victims by the damage of their loss. The members of a gang are one entry, as they go together. */
@@ -125,6 +127,7 @@ function trySparing(
   const { forecast } = state;
   const rescind: OfferId[] = [];
   for (const task of victims) {
+    // A task that keeps running passes none of its room to a hold.
     forecast.handedOver.delete(task);
     expectEnd(state, task, KEEPS_RUNNING);
   }

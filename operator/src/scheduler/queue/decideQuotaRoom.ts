@@ -51,7 +51,7 @@ export interface QuotaCharge {
 /**
  * Returns what a copy of `pod` needs from the ResourceQuotas of its namespace.
  * Input: `promised` lists Pods that other workloads will create. They count as if they existed.
- * Each copy takes the place of a Pod like `replaced`.
+ * If each copy replaces a Pod like `replaced`, it needs only what it uses beyond that Pod.
  * Source: Kubernetes `pkg/quota/v1/evaluator/core/pods.go`.
  */
 export function quotaCharges(
@@ -78,7 +78,7 @@ export function quotaCharges(
     });
 }
 
-/** Converts an amount of a quota entry, such as `requests.cpu`, to Mezzo's resource name and unit. */
+/** Converts to Mezzo's name and unit: `requests.cpu` and `2` give `{ cpus: 2000 }`. */
 const parseEntry = (entry: string, text: string): Resources =>
   resourcesFromKube({ [entry.replace(/^(requests|limits)\./, '')]: text });
 

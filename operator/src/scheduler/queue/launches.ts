@@ -33,7 +33,6 @@ interface Launch {
  */
 const MAX_IN_FLIGHT = 500;
 const RESUME_AT = MAX_IN_FLIGHT / 2;
-/** The longest pause. A namespace without progress for as long counts as stalled. */
 export const MAX_WAIT_MS = 2_000;
 
 const MAX_NAMESPACES = 1_000;
@@ -51,10 +50,10 @@ interface NamespaceLaunches {
  * until its Pod is in the cache or the launch has failed.
  *
  * At `MAX_IN_FLIGHT`, launches *pause* until only `RESUME_AT` are left, or `MAX_WAIT_MS` has passed.
- * A group that outranks the one which began the pause takes each free launch at once.
+ * A group that outranks the one which began the pause may launch whenever there is `capacity`.
  *
  * A namespace is *stalled* if it has `CONCURRENT_CREATIONS` launches, and none has succeeded for
- * `MAX_WAIT_MS`, as when its admission webhook hangs. Its launches then hold up no other namespace.
+ * `MAX_WAIT_MS`, as when its admission webhook hangs. Its launches then use up no `capacity`.
  * Healthy namespaces share one limit, because a limit for each would override the order of turns.
  */
 export class Launches {
@@ -74,7 +73,7 @@ export class Launches {
     this.#refusingNodeNames = new ExpiringCache(options.clock, MAX_NAMESPACES);
   }
 
-  /** The number of further launches that may begin now. */
+  /** The number of further launches that may begin now, apart from a pause. */
   get capacity(): number {
     let free = MAX_IN_FLIGHT;
     for (const launches of this.#byNamespace.values())
@@ -101,7 +100,6 @@ export class Launches {
     return !hasHigherRank;
   }
 
-  /** Begins the launch of a placed task, and returns the request for it. */
   begin(task: PendingTask, agent: AgentId, pod: Pod): LaunchRequest {
     this.#inFlight.set(taskKey(task), { task, agent, sinceMs: this.#options.starts.sinceOf(task) });
     const namespace = namespaceOf(task.group.jobKey);
@@ -122,7 +120,7 @@ export class Launches {
     this.end(key, this.#options.clock.monotonicMs());
   }
 
-  /** Ends the launch of a task. Does nothing if the launch is not in flight. */
+  /** Ends the launch, if it is in flight. `succeededMs` is unset unless it has succeeded. */
   end(key: string, succeededMs?: number): void {
     const launch = this.#inFlight.get(key);
     if (launch === undefined) return;
@@ -165,16 +163,16 @@ export class Launches {
   #requestFor(task: PendingTask, built: Pod): LaunchRequest {
     const { resources, revocable, constraints } = task.group;
     const pod = this.#maybeGate(built);
-    const written = taskViewOf(pod);
+    const asBuilt = taskViewOf(pod);
     // The task's size includes what admission will add to the Pod, such as a sidecar. For a revocable
     // task, that addition is revocable too.
     const added = joinRevocable(
-      subtract(resources, written.resources),
-      subtract(revocable, written.revocable),
+      subtract(resources, asBuilt.resources),
+      subtract(revocable, asBuilt.revocable),
     );
-    // kube-scheduler may bind the Pod, and does not know the constraints that the user wrote in the
-    // workload, so these pin the task to its agent. Mezzo's own rules do not: kube-scheduler enforces
-    // those of claims, and `pinPlaced` has turned those about pools into node affinity.
+    // If kube-scheduler binds the Pod, it may choose another node. It does not know the constraints
+    // that the user wrote in the workload, so these pin the task to its agent. Mezzo's own rules do
+    // not: it enforces those of claims, and `pinPlaced` has made node affinity of those on pools.
     const isOnlyHere = constraints.some(
       (rule) => isWritten(rule) && !rule.isPoolList && !rule.isPoolWait && !rule.ofGang,
     );

@@ -1,6 +1,6 @@
 /**
- * Orders the pending tasks of one round for `placeTasks`. Each pool of nodes has its own turns, so
- * each pool has one queue of lines for each role.
+ * Orders the pending tasks of one *round*, a run of `placeTasks`, which *visits* the pools one
+ * by one. Each pool has its own turns, and so one queue of lines for each role.
  *
  * A line waits in one pool at a time, and moves on if its best place is in another. The pools to
  * which it may still move *expect* it. Example: a task tries `reserved` before `spot`. While its line
@@ -18,7 +18,7 @@ import { maySelect, poolSteps } from '../../placement/poolSteps.ts';
 import { compareRanks } from '../../sharing/rank.ts';
 import type { Line } from './lines.ts';
 
-/** How many tasks a pool places before the next pool has its turns. With none, a pool could starve. */
+/** How many tasks a pool places in one visit. Without a limit, the next pool could starve. */
 const TASKS_PER_VISIT = { usual: 16, expecting: 1 } as const;
 /** A round postpones at most this many turns, so that no role holds a pool up for long. */
 const MAX_POSTPONED = 16;
@@ -114,7 +114,7 @@ export class PoolQueues {
     return cursor;
   }
 
-  /** Ranks the lines of a job again, in all pools. A *fair* role orders its lines by user, so all may move. */
+  /** Ranks a job's lines again. A role with `jobOrder: fair` sorts by user, so all may move. */
   rerank({ role, jobUid }: TaskGroup, turnOf: (cursor: Cursor) => Turn): void {
     for (const roles of this.#queues.values()) {
       const queue = roles.get(role) ?? [];

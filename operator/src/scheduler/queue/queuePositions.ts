@@ -2,8 +2,9 @@
  * Computes the position of each waiting workload in its role's queue, for its status. The positions
  * follow the order in which the scheduler tries to place tasks.
  *
- * Only the front of a backlog is sorted into the role's queue. The workloads behind it are counted by
- * binary search, and their positions are rounded up to a power of ten, so that statuses seldom change.
+ * Only the first `FRONT` *members* (workloads) of a backlog are sorted into the role's queue. A
+ * `long` backlog has more, which `countWhile` counts by binary search. Their positions are rounded
+ * up to a power of ten, such as 37 to 100, so that statuses seldom change.
  */
 
 import { countWhile } from '../../../../common/model/countWhile.ts';
@@ -16,10 +17,7 @@ import { type Backlog, type Backlogs, FRONT, type Member } from './backlogs.ts';
 
 /** With up to this many workloads, the queues are sorted again for every lookup. */
 const FEW_WORKLOADS = 20;
-/**
- * With more than `FEW_WORKLOADS` workloads, the sorted queues are reused for this long. They are
- * sorted again earlier if the number of workloads changes by a tenth.
- */
+/** With more, the sorted queues are reused for this long, unless that number changes by a tenth. */
 const MAX_AGE_MS = 1_000;
 
 interface QueueSources {
@@ -70,7 +68,7 @@ export class QueuePositions {
     );
     const member = backlogs.behind(key);
     if (member === undefined) return position;
-    // Remember the answer for `outdated`. The sorted queues may be older than the front.
+    // Remember the answer for `outdated`. Stale queues must not put the member into the front.
     member.position = roundedPosition(Math.max(position, FRONT + 1));
     return member.position;
   }

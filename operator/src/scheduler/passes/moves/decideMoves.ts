@@ -1,7 +1,9 @@
-// A waiting task may fit nowhere although the cluster has enough free room in total. For example, it
-// needs 4 CPUs, and two agents have 2 free CPUs each. If a task of 2 CPUs moves from one of them to the
-// other, the waiting task fits. `decideMoves` searches for such moves in the forecast, whose `toggle`
-// removes a running task or puts it back.
+// A waiting task may fit nowhere although the cluster has enough free room in total. For example,
+// it needs 4 CPUs, and two agents have 2 free CPUs each. If a task of 2 CPUs moves from one to the
+// other, the waiting task fits. `decideMoves` searches for such moves in the forecast, whose
+// `toggle` removes a running task or puts it back. A *mover* is a task that may move. Its `order`
+// is `StartFirst` if an extra instance starts before it stops, or `StopFirst` if it stops first.
+// With `OneByOne` it stops first too, but only while all other Pods of its owner are ready.
 
 import {
   MOVE_HINDRANCES,
@@ -34,7 +36,6 @@ import {
 
 /** Once the search has found moves for an instance, it compares at most this many further agents. */
 const MAX_AGENTS_COMPARED = 16;
-/** Maximum number of `Forecast.visits` of one search. */
 export const MAX_MOVE_VISITS = 150_000;
 
 export interface MoveQuestion {
@@ -83,7 +84,7 @@ export function decideMoves(state: PreemptionState, question: MoveQuestion): Mov
   const [best] = domains
     .flatMap((domain) => search.planIn(domain) ?? [])
     .sort((left, right) => compareDamage(left.damage, right.damage));
-  for (const group of groups) forecast.forget(group);
+  for (const group of groups) forecast.forget(group); // Only drops a cache.
   if (best === undefined) return { plans: [], why: closestHindrance(search.hindrances) };
   return { plans: best.plans.some(({ moves }) => moves.length > 0) ? best.plans : [] };
 }
@@ -116,7 +117,6 @@ class MoveSearch {
   readonly #question: MoveQuestion;
   readonly #maxVisits: number;
   readonly #mayFitElsewhere: (mover: Mover) => boolean;
-  /** What has hindered each failed attempt. */
   readonly hindrances: MoveHindrance[] = [];
   /** The plans in the present domain, which the forecast includes. */
   #plans: MovePlan[] = [];
@@ -243,8 +243,8 @@ class MoveSearch {
   }
 
   /**
-   * Returns the PodDisruptionBudget that the task's move uses up. Tasks that stop one by one use
-   * the same allowance in turn, and an extra instance that starts first adds an allowance.
+   * Returns the PodDisruptionBudget that the task's move uses up. Tasks that stop one by one share
+   * one allowed disruption, and an extra instance may add one (`earnsEviction`): both use up none.
    */
   readonly #limitOf = (task: TaskView) => {
     const { budgets } = this.#state;
@@ -263,9 +263,9 @@ class MoveSearch {
   }
 
   /**
-   * Returns the tasks that could leave the agent. If they would free too little, it returns none and
-   * notes why: even all tasks are too few (`noRoom`), or the agent lacks room once those that are
-   * `fixed` stay, then also those with `noPlace`, and then also those that a `budget` keeps.
+   * Returns the tasks that could leave the agent, or none if they would free too little. To note
+   * why, it first supposes that all tasks leave (`noRoom`). Then the `fixed` ones stay, then also
+   * those with `noPlace`, and then those that a `budget` keeps. The first shortage is the reason.
    */
   #moversOrNoteWhyNot(
     agent: AllocatorAgent,
@@ -297,6 +297,7 @@ class MoveSearch {
   #hindranceOf(task: TaskView, group: TaskGroup, isStuck = false): MoveHindrance | undefined {
     const { forecast, budgets } = this.#state;
     const mover = this.#question.moverOf(task);
+    // An anchor is a task that an already placed one needs for its Pod affinity or spread.
     if (!mover || forecast.anchors?.has(task, group)) {
       const why = this.#question.whyFixed(task) ?? 'may not move now';
       return { kind: 'fixed', detail: `${task.key} ${why}` };

@@ -42,16 +42,14 @@ export interface MoveOptions {
 
 /** The time in which a move must be ready to stop its tasks. Short if a preemption may follow. */
 export const PATIENCE_MS = { usual: 600_000, beforePreemption: 120_000 };
-/** The time between two searches. In an unchanged cluster, only a task that may move again can help. */
+/** The time between searches. In an unchanged cluster, only time can make a task movable. */
 const RETRY_MS = { changed: 5_000, unchanged: 60_000 };
 
-/** One search for moves for a waiting workload. */
 interface Search {
   /** The version of the cluster, which increases with each relevant change. */
   readonly version: number;
   readonly atMs: number;
   readonly mayPreempt: boolean;
-  /** Why no task moves. */
   why?: WaitCause | undefined;
 }
 
@@ -89,7 +87,7 @@ export class MovePasses {
     const moves = openMoves(this.#tools.workloads).flatMap(({ move }) =>
       move.job === key ? move : [],
     );
-    // An inherited move may end before this leader has finished a pass.
+    // `finish` must notice the end even of a former leader's move that no pass has seen yet.
     for (const move of moves) this.#moving.set(move.uid, move);
     return moves;
   }
@@ -118,12 +116,14 @@ export class MovePasses {
   async begin(pass: Pass, tier: Tier, version: number, follow: (write: Promise<void>) => void) {
     const { backlogs } = this.#tools.scheduler;
     const due = headsFirst(this.#due(pass, tier, version), (key) => backlogs.of(key));
-    // A workload that finds moves leaves its backlog. If it finds none, the others only copy its reason.
+    // The workloads of a backlog are equal, so only its most urgent one searches. If that finds
+    // moves, it leaves the backlog, and the next one searches. If not, the others copy its reason.
     const lastOfBacklog = new Map<Backlog | undefined, Search>();
     const claims = lazy(() => pass.call(gatherMovedClaims(this.#tools, this.#options.readClaims)));
     const maxVisits = pass.visits + MAX_MOVE_VISITS;
     await tryEach(due, async (contender) => {
       if (pass.visits >= maxVisits) return;
+      // False if, for example, an earlier plan of the workload is still being stored.
       const maySearch = this.#tools.openPlans.requestSearch(contender.tasks);
       if (!maySearch) return;
       if (pass.isSliceOver) await pass.yield();
@@ -193,12 +193,13 @@ export class MovePasses {
   #due(pass: Pass, tier: Tier, version: number): readonly Contender[] {
     const { clock, holds, scheduler } = this.#tools;
     const nowMs = clock.nowMs();
-    const served = new Set(holds.requests().map(({ jobKey }) => jobKey));
+    const withHolds = new Set(holds.requests().map(({ jobKey }) => jobKey));
     const lastOf = ({ tasks }: Contender) => this.#searches.get(tasks[0].group.jobKey);
     const isDue = (contender: Contender): boolean => {
       const { group, sinceMs } = contender.tasks[0];
-      if (group.tier !== tier || contender.stopsNothing || served.has(group.jobKey)) return false;
-      if (group.offer?.isGuess) return false;
+      if (group.tier !== tier || contender.stopsNothing || withHolds.has(group.jobKey))
+        return false;
+      if (group.offer?.isGuess) return false; // No task moves for a framework's guessed size.
       if ((scheduler.rejectionOf(group.jobKey)?.retryAtMs ?? 0) > nowMs) return false;
       const last = lastOf(contender);
       const mayMoveFromMs = sinceMs + this.#options.afterMs;
@@ -229,17 +230,18 @@ export class MovePasses {
     const tools = this.#tools;
     const { group } = contender.tasks[0];
     const records = tools.workloads.get(group.jobKey)?.records.preemptions ?? [];
-    const { why, ...earlier } = decideMovePause(records, search.atMs);
+    const { why, ...ofAbandonedMoves } = decideMovePause(records, search.atMs);
     if (why !== undefined) return this.#noteWhyNot(group, search, why);
     const findMoves = () => {
       const state = pass.state();
+      // Instances that have accumulated enough room need no move.
       const waiting = withoutPlace(
         pass.latest(contender)?.tasks ?? [],
         state.accumulated.of(group.jobKey),
       );
       const { tasks: count, whole } = wantedOf(tools, state, group, waiting);
       const tasks = waiting.slice(0, Math.max(0, count));
-      const movers = gatherMovers(tools, group, { claims, ...earlier });
+      const movers = gatherMovers(tools, group, { claims, ...ofAbandonedMoves });
       const groups = tasks.map((task) => task.group);
       const decision = this.#decide(state, group, { groups, whole, ...movers });
       return { ...decision, state, tasks, isWhole: whole !== undefined };
@@ -252,13 +254,17 @@ export class MovePasses {
     if (found.plans.length === 0) return this.#noteWhyNot(group, search, undefined);
     const readyByMs = search.atMs + PATIENCE_MS[search.mayPreempt ? 'beforePreemption' : 'usual'];
     const { refusal, isOutdated } = await applyMoves(tools, pass, { ...found, readyByMs });
-    // Without a new search, the workload would preempt where a move suffices.
+    // An outdated plan must be searched anew at once, or the workload would preempt needlessly.
     if (isOutdated) this.#searches.delete(group.jobKey);
     const hindrance = { kind: 'budget', detail: refusal } as const;
     this.#noteWhyNot(group, search, refusal ? { code: 'NoMoveHelps', hindrance } : undefined);
   }
 
-  /** Calls `decideMoves`, but keeps it out of the room that other workloads are accumulating. */
+  /**
+   * Calls `decideMoves`, unless the waiter is revocable or its role is at a limit. No task moves to
+   * an agent on which another workload still accumulates room (`closed`). The accumulated room that
+   * the waiter may not take (`kept`) counts as occupied during the search.
+   */
   #decide(
     state: GatheredState,
     group: TaskGroup,
