@@ -14,13 +14,14 @@ export type QuotaValues = Pick<
 >;
 
 /**
- * Returns the quota values currently in effect. If the spec is rejected or not yet validated, the
- * previous values from the status stay in effect. A new spec applies immediately. If it is then
- * refused, it loses its guarantees but keeps its limits, so that a mistake lifts no limit.
+ * Returns the values in effect. While a changed spec is rejected or not yet validated, the last
+ * accepted values stay. The spec of a new Quota applies at once. If it is then refused, it loses
+ * its guarantees but keeps its limits, so that a mistake lifts no limit.
  */
 export function quotaInEffect(quota: QuotaObject | undefined): QuotaValues {
   if (quota === undefined) return NO_QUOTA;
   const { spec, status, metadata } = quota;
+  // The cache gives a Quota with an invalid spec limits of 0, so that its role starts nothing.
   if (hasSubstituteLimits(quota))
     return { ...quotaAsked(quota), fault: { kind: 'unreadable', quota: metadata.name } };
   const recorded = status?.inEffect;
@@ -34,7 +35,7 @@ export function quotaInEffect(quota: QuotaObject | undefined): QuotaValues {
   return { ...withoutGuarantees(quotaAsked(quota)), fault };
 }
 
-/** True if the status records that a spec of this Quota, present or former, was accepted. */
+/** True if any spec of this Quota was ever accepted. A refused new Quota records generation 0. */
 export const wasAccepted = ({ status }: QuotaObject): boolean =>
   (status?.inEffect?.generation ?? 0) > 0;
 

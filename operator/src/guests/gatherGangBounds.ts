@@ -63,6 +63,7 @@ export function gatherGangBounds(
   return {
     confine: (group) => withDomain(inPools(group), domain),
     hasNoPool: (group) => world.pools.size > 0 && possiblePools(world, group).size === 0,
+    // If an autoscaler can add nodes (`canGrow`), the present nodes do not bound the gang.
     shortageOf: (batches) => (world.canGrow ? undefined : shortageOf(world, batches, where.nodes)),
   };
 }
@@ -83,6 +84,7 @@ function poolsOfPart(
   if (gang?.parts === undefined)
     return gatherGangPools(world, { ...ids, tasks: staying.map(taskViewOf), gathering });
   const tasks = staying.filter((pod) => partNameOf(pod) === part).map(taskViewOf);
+  // `gatherGangPools` remembers the pools of a split gang by these ids, so each part has its own.
   const running = gatherGangPools(world, { ...ids, jobUid: part, tasks });
   // While a gang starts, its stored accumulation holds the room of the members that are still to come.
   const places = gathering?.phase === 'Starting' && staying.length > 0 ? gathering.places : [];

@@ -35,6 +35,7 @@ import { chargedAs, firstDebts, StoredDebt, useOf } from './storedDebts.ts';
 
 interface Options extends RepaymentOptions, RoleTaskSources {
   readonly ownNamespace: string;
+  /** Remembers the nodes that Mezzo chose for a guest, but on which the guest did not start. */
   readonly missed: MissedAgents;
 }
 
@@ -102,13 +103,11 @@ export const REFUSAL_MS = 600_000;
 const WITHOUT_POLICY = { afterMs: 2_000, pauseMs: 60_000 };
 
 /**
- * Enforces limits on the Pods that got resources without the check of limits: by setting
- * `nodeName`, by starting during an outage of the gate, by being bound to another node, or by a
- * resize.
+ * Enforces limits on the Pods that got resources without the check of limits. `CAUSE` lists how.
  *
  * The watches note such Pods as *suspects*. A reconcile forgets those that fit within their limits,
- * and stops the others. A protected Pod, such as a database, stays. Its role then has a *debt*,
- * which it repays with other Pods.
+ * and stops the others. A protected Pod, such as a database, is *spared*: it stays, and its role
+ * has a *debt*, which it repays by losing other Pods.
  */
 export class TakeBackController implements Controller {
   readonly name = 'takeBack';
@@ -116,6 +115,7 @@ export class TakeBackController implements Controller {
   readonly watches: readonly Watch[];
   readonly #options: Options;
   readonly #refusals: Refusals;
+  /** Knows the Pods that were checked before, or are older than their namespace's label. */
   readonly #checked: CheckedTimes;
   /** Stores the debts for the next leader. */
   readonly #debts: LeaderNote<StoredDebt>;
@@ -160,7 +160,6 @@ export class TakeBackController implements Controller {
       : { kind: 'requeueAfter', delayMs: CHECK_MS, restMs: REST_MS };
   }
 
-  /** Suspects the Pods without an admission, except those that were checked or let through. */
   #suspectUnadmitted(): void {
     for (const pod of this.#unadmitted.values()) {
       const needsCheck = this.#checked.note(pod);
@@ -171,7 +170,6 @@ export class TakeBackController implements Controller {
     }
   }
 
-  /** Goes on with a debt that a former leader has stored. */
   #inherit({ pod: metadata, cause, before, repaid }: StoredDebt): void {
     const task = this.#taskOf({ metadata });
     if (task === undefined) return;
@@ -194,7 +192,7 @@ export class TakeBackController implements Controller {
     return this.#debts.save(firstDebts(debts));
   }
 
-  /** Forgets the suspects that have ended. Returns the others, as far as their role is known. */
+  /** Forgets the suspects that have ended. Returns the others, unless their owner is unread. */
   #reviewSuspects(): readonly SuspectGrowth[] {
     const growths: SuspectGrowth[] = [];
     for (const [uid, suspect] of this.#suspects) {
@@ -206,13 +204,12 @@ export class TakeBackController implements Controller {
     return growths;
   }
 
-  /** Stops the suspects that exceed a limit, and evicts other Pods for those that are spared. */
   async #judge(): Promise<void> {
     const growths = this.#reviewSuspects();
     if (growths.length === 0) return;
     const {
       spared = [],
-      missed = [],
+      missed: fromOutage = [],
       others = [],
     } = Object.groupBy(growths, ({ suspect, after }) => {
       if (suspect.repayment || this.#isSpared(after, suspect)) return 'spared';
@@ -220,12 +217,17 @@ export class TakeBackController implements Controller {
     });
     const consumption = this.#options.consumption();
     const tasksOf = gatherRoleTasks(this.#options);
-    const { overruns, repaid } = decideMissedGate(consumption, { missed, others }, tasksOf);
-    // 1. Forget the Pods that fit. Those in `repaid` do not, but are spared: their role needs them.
+    const { overruns, repaid } = decideMissedGate(
+      consumption,
+      { missed: fromOutage, others },
+      tasksOf,
+    );
+    // 1. Forget the Pods that fit. `repaid` has the essential Pods that will fit only once spare
+    // guests of their role are evicted. They are spared too.
     spared.push(...repaid);
-    const checked = [...missed, ...others];
+    const judged = [...fromOutage, ...others];
     const exceeding = new Set([...overruns.keys(), ...repaid]);
-    for (const growth of checked) if (!exceeding.has(growth)) this.#suspects.delete(growth.uid);
+    for (const growth of judged) if (!exceeding.has(growth)) this.#suspects.delete(growth.uid);
     // 2. Stop the Pods that exceed a limit.
     await tryEach(
       [...overruns],
@@ -233,7 +235,7 @@ export class TakeBackController implements Controller {
       STOPS_AT_ONCE,
     );
     // 3. Evict other Pods for each spared one, and forget it once its debt is settled.
-    const evicted = checked.filter(({ suspect }) => suspect.dueMs === STOPPED);
+    const evicted = judged.filter(({ suspect }) => suspect.dueMs === STOPPED);
     const stopped = new Set(evicted.map(({ uid }) => uid));
     for (const { uid, suspect, ...growth } of spared) {
       suspect.repayment ??= new Repayment(this.#options, suspect.cause);

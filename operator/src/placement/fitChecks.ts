@@ -39,8 +39,8 @@ export interface Host {
 export interface AgentHost extends Host {
   readonly agent: AllocatorAgent;
   /**
-   * The part of `resources` that belongs to a suspended Reservation which is not in effect again yet.
-   * Only the forecast of a pass counts it as free.
+   * The idle part of a suspended Reservation, for example on a node that was closed. Only the
+   * forecast of a pass counts it in `resources`, and a task needs quota to use it.
    */
   readonly withheld?: {
     readonly resources: Resources;
@@ -66,10 +66,7 @@ export interface FitContext {
 
 export interface FitCheck {
   readonly name: string;
-  /**
-   * The input that the check depends on. A check that reads `agent` keeps its result when tasks are
-   * added or removed. The result of any other check can change.
-   */
+  /** What the check depends on. Only `agent` stays the same when tasks are added or removed. */
   readonly reads: 'agent' | 'otherPods' | 'podCount' | 'resources';
   /** Returns undefined if the host passes the check. */
   readonly veto: (host: Host, context: FitContext) => Veto | undefined;
@@ -155,9 +152,9 @@ export const NODE_RULES = FIT_CHECKS.filter(({ name }) => name === 'NodeRules');
 export const POD_LIMIT = 'PodLimitReached';
 
 /**
- * Returns why an unschedulable agent rejects a task group. Returns undefined if the tasks tolerate
- * the agent's taints. Also returns undefined if the agent is unschedulable because of its Pod
- * limit; the `PodLimit` check reports that case.
+ * Returns why an unschedulable agent rejects a task group. `taints` is set only if nothing else
+ * closes the agent, so a task that tolerates them passes. An agent that is closed by its Pod limit
+ * passes too, because the `PodLimit` check reports that case.
  */
 function whyClosed(agent: Host['agent'], { placement }: TaskGroup): Veto | undefined {
   const { unschedulableReason: reason = 'AgentUnschedulable', taints } = agent;
@@ -170,12 +167,12 @@ function whyClosed(agent: Host['agent'], { placement }: TaskGroup): Veto | undef
 /** Returns why a framework is never offered what its task needs on the agent. */
 function whyNotOffered(agent: Host['agent'], { offer, resources }: TaskGroup): Veto | undefined {
   if (offer === undefined) return undefined;
-  const { attributes = {}, hasGpus, onlyForJobs } = agent;
+  const { attributes = {}, hasGpus, onlyForJobs: unofferedResources } = agent;
   const because = (detail: string) => ({ code: 'NotOffered', detail }) as const;
   if (offer.constraints && !meetsConstraints({ attributes }, offer.constraints))
     return because('its offer constraints');
   if (hasGpus && !offer.seesGpus) return because('its lack of GPU_RESOURCES');
-  const omitted = onlyForJobs?.find((name) => name in resources);
+  const omitted = unofferedResources?.find((name) => name in resources);
   if (omitted === undefined) return undefined;
   return because(isHugePages(omitted) ? 'huge pages' : 'devices that need a ResourceClaim');
 }
@@ -199,7 +196,10 @@ export function whyNotSelected({ agent }: Host, context: FitContext): Veto | und
     : (whyNotOffered(agent, group) ?? rules?.labelFault(agent.id));
 }
 
-/** Mezzo derives constraints from gangs, pools, volumes and more. The veto names the rule's origin. */
+/**
+ * Returns the veto for a broken constraint. Mezzo derives constraints from gangs, pools, failures
+ * and claims, and marks each with its origin. One without a mark is from `spec.constraints`.
+ */
 export function constraintVeto(rule: PlacementConstraint): Veto {
   const { claim, devices, perAgent, operator, attribute } = rule;
   if (rule.ofGang === true)

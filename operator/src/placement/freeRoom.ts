@@ -25,7 +25,7 @@ export interface FreeRoom extends Pick<ClusterRoom, 'free' | 'tainted'> {
    * every agent, so this is the lenient `none` if the task might go to a tainted one.
    */
   readonly anywhere: Backing;
-  /** The sum that a task without an agent reduces. Default: `untainted`. */
+  /** The sum from which `freeAfter` subtracts a task without an agent. Default: `untainted`. */
   readonly usual?: Backing;
 }
 

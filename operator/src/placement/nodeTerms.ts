@@ -7,10 +7,7 @@ import { POOL_ATTRIBUTE } from '../../../common/model/pools.ts';
 import { groupPlacement } from './groupPlacement.ts';
 
 export const HOSTNAME_LABEL = 'kubernetes.io/hostname';
-/**
- * Maximum number of node selector terms for one placeholder; further terms are dropped. Each
- * placement rule may allow several alternatives, and each combination of alternatives is one term.
- */
+/** Each combination of the rules' alternatives is one term. A placeholder drops further ones. */
 const MAX_TERMS = 16;
 
 export const labelFor = (attribute: string): string =>

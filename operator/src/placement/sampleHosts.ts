@@ -64,6 +64,7 @@ export interface Sample {
 interface SampleOptions {
   readonly group: TaskGroup;
   readonly size: number;
+  /** Tests for obstacles beyond the fit checks, such as quota. No event announces their end. */
   readonly isAllowed: (host: Room) => boolean;
   readonly sample: Sample;
 }

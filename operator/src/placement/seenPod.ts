@@ -4,7 +4,7 @@ import { agentOfPod } from '../tasks/agentOfPod.ts';
 import { readPlacement } from './podRules/placementOf.ts';
 import type { SeenPod } from './podRules/seen.ts';
 
-/** Converts a Pod to the form that the placement rules read. */
+/** Converts a Pod to the form that the placement rules see. The result is not cached. */
 export const readSeenPod = (pod: Pod): SeenPod => ({
   node: agentOfPod(pod) ?? '',
   leaving: pod.metadata.deletionTimestamp !== undefined,

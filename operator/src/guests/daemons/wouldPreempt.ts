@@ -31,6 +31,7 @@ export function wouldPreemptOtherRole({ pod, role }: TaskView, facts: Facts): bo
     const task = chargedTaskOf(other);
     return task !== undefined && task.role !== role;
   };
+  // A Pod that `givesWay`, such as a pause Pod, may be preempted even in another role.
   const endangered = present.filter(
     (other) => outranks(pod, other) && isOfOtherRole(other) && !givesWay(other),
   );

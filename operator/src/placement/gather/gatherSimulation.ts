@@ -39,6 +39,7 @@ export function gatherSimulation(sources: SimulationSources): Simulation {
     hosts,
     attributesOf,
     agentsOfJob: (uid) => tasksOf(uid).flatMap((task) => (task.terminal ? [] : task.agent)),
+    // By how much the tasks of an overfull agent exceed its capacity. `subtract` stops at 0.
     deficitOn: (agent) => {
       const running = roomOn(agent).taken.filter(({ kind }) => kind === 'task');
       return {

@@ -84,8 +84,8 @@ export const statedSizeOf = ({ spec }: FrameworkObject): Resources | undefined =
   spec.taskSize && parseSize(spec.taskSize);
 
 /**
- * Returns what a task with held room needs under the current `spec.taskSize`. Returns undefined if the
- * room is too small for that size: the framework would decline it, and be backed off for that.
+ * Returns the need of a task with held room, given the present `spec.taskSize` (`size`). Returns
+ * undefined if the room is now too small: the framework would decline it, and be backed off.
  */
 export function restated(need: Need, size: Resources | undefined): Need | undefined {
   if (need.source === 'requested') return need;

@@ -28,7 +28,7 @@ export const storedPreemptions = memoize((object: FrameworkObject) => {
   return [...preemptions, ...more].map((each) => ({ ...each, preemptor: frameworkKey(object) }));
 });
 
-/** Returns the tasks for which the status of a Framework holds room, by instance. */
+/** Returns the tasks for which the status holds room, by instance. No REQUEST is stored. */
 export const storedTasksOf = memoize((object: FrameworkObject) => {
   const { gathering, role: defaultRole = '*' } = object.status?.reclaim ?? {};
   const accumulated = gathering

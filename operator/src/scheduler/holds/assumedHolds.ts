@@ -17,8 +17,7 @@ interface Options {
   readonly launcher: Pick<Launcher, 'assumed' | 'follow'>;
   /**
    * Called when a plan is stored or given up. If an unexpected Pod has appeared on its agents,
-   * `doubted` has the `holdKey`s of its instances. Nothing is evicted for them until a pass checks
-   * them.
+   * `doubted` has its `holdKey`s. Nothing is evicted for those until a pass has checked them.
    */
   readonly onEnd: (doubted: readonly string[]) => void;
 }
@@ -99,7 +98,10 @@ export class AssumedHolds implements HoldSource {
     for (const { requests } of this.#plans) requests.delete(holdKey(target));
   }
 
-  /** Leaves out the victims that have ended. A victim without a uid is still being launched. */
+  /**
+   * Adds the holds without the victims that have ended. One without a uid is still being launched.
+   * `poll` notices when the list changes, and `row` caches a request until one of its victims does.
+   */
   addTo(book: HoldBook): void {
     const { world } = this.#options;
     const unended = (victim: TaskView) => {

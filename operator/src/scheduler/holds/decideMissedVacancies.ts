@@ -1,5 +1,5 @@
-// If a guest was deleted while no operator ran, nobody held its vacancy. A new leader guesses such
-// missed vacancies here.
+// A *vacancy* is the room of an ended guest, held for its successor. If a guest was deleted while
+// no operator ran, nobody held that room. A new leader guesses such missed vacancies here.
 
 import type { AgentId } from '../../../../common/model/ids.ts';
 import {
@@ -42,10 +42,7 @@ export interface FreeAgent {
  * not have stored its last vacancies, and clocks differ.
  */
 const MARGIN_MS = 10_000;
-/**
- * A rollout counts as active if Mezzo admitted one of its successors within this time before the
- * operator stopped. An active rollout may have deleted another old Pod since that admission.
- */
+/** A rollout that admitted a successor this soon before the stop may have deleted a Pod since. */
 const ROLLOUT_STEP_MS = 60_000;
 const MAX_MISSED = 200;
 
@@ -65,8 +62,9 @@ function successorsIn(service: WaitingService, operatorStoppedMs: number): reado
 }
 
 /**
- * A waiting Pod that fits nowhere probably replaces a smaller Pod like `old`, whose room a rollback
- * will need. Returns the task with the labels of `old`, and at most its size.
+ * Suppose that a rollout has replaced a Pod of 1 CPU by one of 4 CPUs, which fits nowhere. The 1
+ * CPU is still worth holding, because a rollback will need it. So this returns the waiting task
+ * with the labels of `old`, a placed Pod of the same service, and at most its size.
  */
 function withRevisionOf(old: Pod, task: TaskView): TaskView {
   const { name, uid = '' } = task.pod.metadata;
@@ -75,34 +73,32 @@ function withRevisionOf(old: Pod, task: TaskView): TaskView {
 }
 
 /**
- * Guesses which waiting Pods are successors of Pods that ended while no operator ran. It must
- * guess, because an ended Pod leaves no trace but free room. A wrong guess does little harm: a
- * service's new Pod starts ahead of other waiting tasks.
- *
+ * Guesses which waiting Pods are successors, because an ended Pod leaves no trace but free room. A
+ * wrong guess does little harm: a service's new Pod starts ahead of other waiting tasks.
  * Returns each successor with an agent that has enough room. The caller can then hold that room
  * before other tasks take it. A hold uses quota, so Pods that would exceed a quota are skipped.
  */
 export function decideMissedVacancies(
   services: readonly WaitingService[],
-  free: () => { readonly agents: readonly FreeAgent[]; readonly quota: QuotaUse },
+  readFreeRoom: () => { readonly agents: readonly FreeAgent[]; readonly quota: QuotaUse },
   operatorStoppedMs: number,
 ): readonly TaskView[] {
   const pods = services.flatMap((service) =>
     successorsIn(service, operatorStoppedMs).map((pod) => ({ pod, service })),
   );
   if (pods.length === 0) return [];
-  const { agents, quota: before } = free();
+  const { agents, quota: before } = readFreeRoom();
   let quota = before;
   const room = new Map(agents.map((agent) => [agent, agent.free]));
   const cpusOf = (agent: FreeAgent): number => amountOf(room.get(agent) ?? {}, 'cpus');
   const successors: TaskView[] = [];
   for (const { pod, service } of pods.slice(0, MAX_MISSED)) {
-    const own = taskViewOf(pod);
-    const hasRoom = [...room.values()].some((left) => fits(own.resources, left));
-    const task = hasRoom || !service.placed ? own : withRevisionOf(service.placed, own);
+    const full = taskViewOf(pod);
+    const hasRoom = [...room.values()].some((left) => fits(full.resources, left));
+    const task = hasRoom || !service.placed ? full : withRevisionOf(service.placed, full);
     const { role, tier, resources, revocable, protectedBy, jobUid = '' } = task;
     const request = { role, tier, resources, revocable, protectedBy, jobUid };
-    const mayRunIn = ({ id, pool }: FreeAgent): boolean => {
+    const passesPoolAndQuota = ({ id, pool }: FreeAgent): boolean => {
       const known = quota.agents?.get(id);
       const isListed = pod.guest?.pools?.includes(pool) !== false;
       return isListed && !(known && quotaVeto(quota, { ...request, agent: known }));
@@ -112,7 +108,7 @@ export function decideMissedVacancies(
       .filter(([, left]) => fits(task.resources, left))
       .flatMap(([each]) => (nodeFaultFor(seenPodOf(pod).placement, each.node) ? [] : each))
       .sort((left, right) => cpusOf(right) - cpusOf(left))
-      .find(mayRunIn);
+      .find(passesPoolAndQuota);
     if (agent === undefined || quotaVeto(quota, request)) continue;
     const successor = { ...task, agent: agent.id };
     quota = withTask(quota, successor, 1);

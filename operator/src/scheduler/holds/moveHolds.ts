@@ -11,7 +11,8 @@ import type { HoldRequest, HoldSource } from './holdBook.ts';
 
 /**
  * Holds the room to which a task moves. `preemptionHolds` holds the room that the task leaves.
- * Each request is cached as a row, until its `inputs` or one of its `topics` change.
+ * `row` caches each request, until its `inputs` change or the Pod or hold in its `topics` does.
+ * `poll` makes the table watch a list that changes without an event.
  */
 export const moveHolds = (options: WorkloadSources): HoldSource => ({
   addTo(book) {

@@ -17,12 +17,13 @@ export function decideGangLoss(
     ({ stopsGang, pod }) => stopsGang && !staying.some(({ key }) => key === pod),
   );
   if (loss === undefined) return undefined;
-  // How long each member had run at that eviction. A Pod that is still being created counts as later.
+  // How long each member had run at that eviction. A Pod that is still being created has a
+  // `createdAtMs` of 0, and counts as started after it.
   const agesMs = staying.map(({ pod, createdAtMs }) => {
     const startMs = pod.guest?.admittedAtMs ?? (createdAtMs || Number.POSITIVE_INFINITY);
     return parseTime(loss.at) - startMs;
   });
   // Times have whole seconds, so an age of 0 proves nothing. At least one member must be older.
-  const isOfThisStart = agesMs.some((ms) => ms > 0) && agesMs.every((ms) => ms >= 0);
-  return isOfThisStart ? loss : undefined;
+  const hitTheseMembers = agesMs.some((ms) => ms > 0) && agesMs.every((ms) => ms >= 0);
+  return hitTheseMembers ? loss : undefined;
 }

@@ -48,7 +48,8 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
     if (isOfJob && !byJob.has(jobUid)) byJob.set(jobUid, readJob(jobKey, jobUid));
     const job = jobUid === undefined ? undefined : byJob.get(jobUid);
     if (job === undefined) {
-      // Only the Pod's own terms are known. They include the size of a gang that expects no children.
+      // The job is unknown, so the Pod's own terms apply. A guest states the size of its gang. That
+      // is no minimum here if the guest creates the other members itself (`childResources`).
       const { size, childResources } = pod.guest?.gang ?? {};
       const gang = size && !childResources ? { gang: { minCount: size } } : {};
       return { role, tier, priority, ...gang };

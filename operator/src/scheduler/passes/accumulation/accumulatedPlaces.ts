@@ -10,7 +10,7 @@ import type { Accumulation } from '../../holds/accumulatedHolds.ts';
 import type { HoldRequest } from '../../holds/holdBook.ts';
 import type { Handovers } from '../handovers.ts';
 
-/** The room that is accumulated for one instance on one agent, after a pass has checked it. */
+/** A *place* is the room that is accumulated for one instance on one agent. `hold` reserves it. */
 export interface JudgedPlace {
   readonly hold: HoldRequest;
   /** The instance's group, or undefined if the instance is not pending. */
@@ -22,11 +22,10 @@ export interface JudgedPlace {
    */
   readonly state: 'free' | 'coming' | 'short';
   /**
-   * True if there is enough room, but the instance's Pod does not exist yet. This applies only to a
-   * member of a gang that has started.
+   * True if a member of a started gang has enough room, but its owner has yet to create its Pod.
    */
   readonly isIdle?: boolean;
-  /** The instance in the forecast, unless the place is in `JudgedAccumulation.lacking`. */
+  /** What `Forecast.place` returned. If the place is `lacking`, that has been undone again. */
   readonly placed?: Placed;
   /** The offers that still have a part of the room. */
   readonly rescind?: readonly OfferId[];
@@ -47,10 +46,10 @@ export interface JudgedAccumulation extends Omit<Accumulation, 'places'> {
 }
 
 /**
- * Adds accumulated room to the forecast of a pass. An instance with enough room counts as a running
- * task. The room of the other instances (`JudgedAccumulation.lacking`) appears free, except during a
- * call of `beside`. If that room appeared occupied, two accumulating workloads could block each
- * other.
+ * Adds accumulated room to the forecast of a pass. The constructor tries each instance at its
+ * place. Those that can start stay in the forecast, and count as running tasks. The other places
+ * (`lacking`) appear free, except during a call of `beside`. If they appeared occupied, two
+ * accumulating workloads could block each other.
  */
 export class AccumulatedPlaces {
   readonly accumulations: readonly JudgedAccumulation[];
@@ -74,10 +73,9 @@ export class AccumulatedPlaces {
   }
 
   /**
-   * Marks the room that these workloads are still accumulating as occupied, calls `decide`, and
-   * removes the marks. So `decide` cannot give that room to other work. `held` is the room that has
-   * been accumulated so far. A workload with a burst occupies its full size, so that it also gets
-   * the room that victims would leave.
+   * Calls `decide` while the `lacking` places of these accumulations are occupied, so that it
+   * cannot give them to other work. `held` is the room that they have so far. A workload with a
+   * burst occupies its full size, so that it also gets the room that victims would leave.
    */
   beside<T>(accumulations: readonly JudgedAccumulation[], decide: (held: Resources) => T): T {
     const forecast = this.#forecast;
@@ -90,6 +88,7 @@ export class AccumulatedPlaces {
         const free = min(hold.resources, forecast.hostFor(agent, group).resources);
         held.push(free);
         const resources = forecast.bursts.keepsRoomFor(group) ? hold.resources : free;
+        // With `isWhole: false`, the task takes room but does not count in its role's share.
         placed.push(forecast.place({ ...group, resources }, agent, { isWhole: false }));
       }
     forecast.visits += PLACE_VISITS * placed.length;
@@ -108,38 +107,48 @@ export class AccumulatedPlaces {
     ];
   }
 
-  /** Returns the holds of the `isIdle` places on these agents whose room this pass has given away. */
+  /**
+   * The room of a member without a Pod (`isIdle`) appears free, so the pass may have given it to
+   * other work. Returns the holds on these agents whose member no longer fits for that reason.
+   */
   takenOn(agents: ReadonlySet<AgentId>): readonly HoldRequest[] {
     const forecast = this.#forecast;
-    const placed: Placed[] = [];
+    const stillFitting: Placed[] = [];
     const taken: HoldRequest[] = [];
     for (const { hold, group, isIdle } of this.accumulations.flatMap(({ lacking }) => lacking)) {
       const agent = forecast.agents.get(hold.agent);
       if (!isIdle || !group || !agent || !agents.has(agent.id)) continue;
       if (fits(group.resources, forecast.hostFor(agent, group).resources))
-        placed.push(forecast.place(group, agent, { isWhole: false }));
+        stillFitting.push(forecast.place(group, agent, { isWhole: false }));
       else taken.push(hold);
     }
-    for (const task of placed) forecast.unplace(task);
+    for (const task of stillFitting) forecast.unplace(task);
     return taken;
   }
 
   /** Finds the state of each place, and leaves the instances that can start in the forecast. */
   #judge(accumulation: Accumulation, fallbackGroup: TaskGroup): JudgedAccumulation {
     const forecast = this.#forecast;
-    const { places, placed, hasStarted } = this.#placeInstances(accumulation, fallbackGroup);
+    const {
+      places,
+      placed: startable,
+      hasStarted,
+    } = this.#placeInstances(accumulation, fallbackGroup);
     const [first] = places;
     const group = first?.group ?? fallbackGroup;
     const { name: pool } = poolOf(first && forecast.agents.get(first.hold.agent));
     const lacking = places.filter(({ state, isIdle }) => state === 'short' || isIdle);
     const isIncompleteGang = group.gang !== undefined && !hasStarted && lacking.length > 0;
-    for (const task of placed)
+    // A gang starts whole or not at all. The `[]` says that an accumulation has no victims.
+    for (const task of startable)
       if (isIncompleteGang) forecast.unplace(task);
       else this.#handovers.add(task, []);
     return { ...accumulation, group, pool, places, lacking: isIncompleteGang ? places : lacking };
   }
 
-  /** Tries each instance at its place. Those that fit and are not idle stay in the forecast, as `placed`. */
+  /**
+   * Tries each instance at its place, and leaves those that fit and are not idle in the forecast.
+   */
   #placeInstances(accumulation: Accumulation, fallbackGroup: TaskGroup) {
     const { workload, places: holds } = accumulation;
     const forecast = this.#forecast;
@@ -153,17 +162,20 @@ export class AccumulatedPlaces {
       hasStarted &&
       accumulation.record.phase === 'Starting' &&
       members < (workload.gang?.minCount ?? 0);
-    const withoutPod = new Set(
+    const instancesWithoutPod = new Set(
       workload.pending.flatMap(({ task }) => (task.isExpected ? task.instance : [])),
     );
-    const placed: Placed[] = [];
+    const startable: Placed[] = [];
     const idle: Placed[] = [];
     const places = holds.map(
       (hold): JudgedPlace => ({ hold, group: groups.get(hold.instance), state: 'short' }),
     );
-    // `Handovers` keeps room that passes from a terminating task to a hold from being charged twice.
-    // Work on a copy, because the places of a gang count only if all of them have room.
+    // While an instance waits for a terminating task, both are charged for the same room. `add`
+    // notes that, and `allows` is true if nothing but this double count delays an instance. Work on
+    // a copy, because the places of a gang count only if all of them have room.
     const handovers = this.#handovers.copy();
+    // The callback returns whether the instance fits. If the rules of one instance can depend on
+    // the others, `inRounds` tries those that failed again, until a round places none.
     inRounds(
       { ...fallbackGroup, ...(workload.gang && { gang: workload.gang }) },
       [...holds.entries()],
@@ -176,11 +188,11 @@ export class AccumulatedPlaces {
         const { awaitsTasks, rescind } = delayOn(forecast, group, agent, () =>
           handovers.allows(group, agent, hold.purpose),
         );
-        const isIdle = hasStarted && withoutPod.has(hold.instance);
+        const isIdle = hasStarted && instancesWithoutPod.has(hold.instance);
         const task = forecast.place(group, agent);
         handovers.add(task, []);
         if (isIdle) idle.push(task);
-        else placed.push(task);
+        else startable.push(task);
         const state = awaitsTasks ? 'coming' : 'free';
         places[at] = { hold, group, state, isIdle, placed: task, rescind };
         return true;
@@ -189,8 +201,9 @@ export class AccumulatedPlaces {
     // Show the room of the `idle` members as free, so that more important work can take it. Such
     // work could not get the room by preemption, because these members have no Pod to evict yet.
     for (const task of idle) forecast.unplace(task);
+    // Drop the cached fit checks of these groups, which every later step would have to update.
     for (const group of new Set(groups.values())) forecast.forget(group);
-    return { places, placed, hasStarted };
+    return { places, placed: startable, hasStarted };
   }
 }
 
