@@ -29,7 +29,7 @@ const FAILURES: ReadonlySet<EndCause | undefined> = new Set<EndCause>([
   'vanishedDuringLaunch',
 ]);
 
-/** A failed task of a workload. */
+/** A failed task. A `jobUid` names its workload, and `ownerUid` the controller of its Pod. */
 interface Failure extends Omit<RetriedFailure, 'isAvoided'> {
   readonly podUid: string | undefined;
   readonly ownerUid: string | undefined;

@@ -9,7 +9,7 @@ import { agentOfPod, neverRuns } from '../tasks/agentOfPod.ts';
 import { isLostWithNode } from '../tasks/endCause.ts';
 import { chargedTaskOf, countedPart, type TaskView } from '../tasks/taskView.ts';
 
-/** The allocated resources of nodes, always computed from live Pods. */
+/** What live Pods take on the nodes. Unlike the allocator's ledger, it knows no offers. */
 export interface Ledger {
   /** The tasks and guests that use resources, and that their roles pay for. */
   readonly tasks: readonly TaskView[];
@@ -41,6 +41,7 @@ export function ledgerOf(pods: readonly Pod[], assumed: readonly Pod[]): Ledger 
     const { agent, task, isLost } = entryOf(pod);
     if (agent === undefined) return;
     podCount.set(agent, (podCount.get(agent) ?? 0) + 1);
+    // `countedPart` leaves out invented resources, on which no node's room and no limit depends.
     if (task === undefined)
       foreign.set(
         agent,
@@ -83,8 +84,8 @@ export function liveTaskOf(pod: Pod): TaskView | undefined {
 
 /**
  * Returns a key that identifies one launch. The Pod name is not enough: a framework may reuse a
- * task id, and thus a Pod name, while the old Pod still exists. The launch of a guest is its
- * admission.
+ * task id, and thus a Pod name, while the old Pod still exists. A guest exists before its launch,
+ * which is its admission, so `isWaiting` tells its gated version from its admitted one.
  */
 export function launchKeyOf({ guest, metadata }: Pod): string {
   const { namespace = '', name, uid, annotations } = metadata;

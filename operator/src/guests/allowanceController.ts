@@ -29,6 +29,7 @@ const DONE: WorkResult = { kind: 'awaitChange' };
  *
  * This controller stores the allowances of one namespace in one role as a PodSet without Pods, the
  * *record*. It deletes the record when the role opens again, or an hour after the last Pod.
+ * The key of a reconcile names the record, and finds its Pods in the index `IN_CLOSED_ROLE`.
  */
 export function createAllowanceController({ world, kube, clock }: ReadTools): Controller {
   const unusedSinceMs = new Map<string, number>();

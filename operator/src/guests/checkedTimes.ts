@@ -51,7 +51,7 @@ export class CheckedTimes {
     return this.#times !== undefined;
   }
 
-  /** Reads the ConfigMap once, and follows the labels of the namespaces. */
+  /** Reads the ConfigMap once. Adds newly labelled namespaces, and drops unlabelled ones. */
   async refresh(): Promise<void> {
     const { world, clock } = this.#options;
     const known = this.#times ?? (await this.#load().catch(this.#warn));

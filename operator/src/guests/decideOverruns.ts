@@ -165,13 +165,13 @@ export class Supposed implements Consumption {
   }
 }
 
-/** True if any limit applies to the resources of the task. */
+/** True if any limit applies to the task's resources, even to those that a Reservation covers. */
 export const isLimited = ({ use }: Consumption, task: TaskView): boolean =>
   increasesOf(use, { after: { ...task, reserved: NO_RESOURCES } }).length > 0;
 
 type Increase = ReturnType<typeof increasesOf>[number];
 
-/** Returns what a growth adds to each resource of each limit. */
+/** For each limit and resource that grows: the allowed `amount`, and what is `used` and `added`. */
 function increasesOf(use: Consumption['use'], growth: Growth) {
   let before = growth.before && use.chargeOf(growth.before);
   // Other tasks may since have taken the reserved room of an agent that the Pod has left.

@@ -51,8 +51,8 @@ export class GangStops {
   };
 
   /**
-   * Reports stuck members, and records the stop of a gang that has timed out. Tries each eviction in
-   * a dry run first, so that a gang is stopped as a whole or not at all.
+   * Reports a stuck member. Once the gang has timed out (`due`), records its stop for `evictStuck`.
+   * Tries each eviction in a dry run first, so that a gang is stopped as a whole or not at all.
    */
   readonly maybeStopStuck = async ({
     key,

@@ -14,7 +14,8 @@ import type { RolloutOptions } from './stuckRollouts.ts';
 /**
  * An admission may add a node affinity to a Pod: its *pin*. If the Pod is then not bound, it waits
  * again, but Kubernetes lets nobody change the pin. So Mezzo evicts a waiting Pod that only its pin
- * keeps from free room. The Pod has never run, and its replacement gets a gate.
+ * keeps from free room. The Pod has never run, and its replacement gets a gate. It must not be
+ * in the middle of an admission (`coming`), and its controller must be known to create it again.
  */
 export async function replacePinned(options: RolloutOptions, { pending }: PodSetQueue) {
   const { world, clock, coming } = options;

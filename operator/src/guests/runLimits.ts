@@ -32,7 +32,7 @@ interface Owner extends QueuedObject {
   readonly status?: { readonly conditions?: readonly { type: string; status: string }[] };
 }
 
-/** The object that has the limit. */
+/** The owner or single Pod whose label sets the limit. `maxSeconds` is NaN if that is malformed. */
 interface Limited {
   readonly ref: ResourceRef;
   readonly object: Owner;
@@ -176,7 +176,7 @@ export class RunLimits implements Controller {
     return found;
   }
 
-  /** Records the runs that have ended, or stops the object. Returns the delay of the next check. */
+  /** Records the ended runs, or stops the object. Returns the delay of the next check, if any. */
   async #enforce(limited: Limited, runs: readonly PodRun[], nowMs: number) {
     const { ref, object } = limited;
     const isMalformed = Number.isNaN(limited.maxSeconds);
@@ -213,7 +213,7 @@ export class RunLimits implements Controller {
     );
   }
 
-  /** A Job fails. Other kinds offer no way to fail them, and are suspended as under Kueue. */
+  /** Evicts a Pod, or fails a Job. Other kinds cannot fail: they are suspended, as under Kueue. */
   async #stop(limited: Limited, nowMs: number): Promise<number | undefined> {
     const { kube } = this.#options;
     const { ref, object, maxSeconds } = limited;
@@ -249,7 +249,6 @@ export class RunLimits implements Controller {
     await this.#options.kube.patch(ref, keyOf(object), 'merge', { metadata, ...more });
   }
 
-  /** Returns the delay of the retry. */
   #warnAndRetry(limited: Limited, why: string): number {
     this.#event(
       limited,

@@ -3,12 +3,12 @@ import { amountOf, isDevice, type Resources } from '../../../common/model/resour
 import type { Tallies } from '../capacity/sums.ts';
 import { isGpu } from './scarceDevices.ts';
 
-/** Only this many sizes count: the ones whose tasks hold the most devices. */
 const MAX_SIZES = 32;
 
 /** A size of the running tasks that have devices. */
 export interface CommonSize {
   readonly amounts: readonly (readonly [name: string, amount: number])[];
+  /** The name of the main device, such as `gpus`. */
   readonly device: string;
   /** The amount of `device` in one task. */
   readonly devices: number;
@@ -24,8 +24,8 @@ export function mainDeviceOf(size: Resources): string | undefined {
 const devicesOf = memoize((size: Resources) => Object.keys(size).filter(isDevice).sort());
 
 /**
- * Returns the most common sizes of the running tasks with devices. Placement prefers the nodes on
- * which a new task leaves the most devices usable for tasks of these sizes.
+ * Returns the sizes whose running tasks hold the most devices in all. Placement prefers the nodes
+ * on which a new task leaves the most devices usable for tasks of these sizes.
  * Input: for each size, the number of its tasks and the sum of their resources.
  */
 export function decideCommonSizes(bySize: Tallies): readonly CommonSize[] {

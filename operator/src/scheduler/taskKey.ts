@@ -3,7 +3,6 @@ import { parseJobKey } from '../../../common/model/keys.ts';
 import { memoize } from '../../../common/model/memo.ts';
 
 export const namespaceOf = (key: string): string => parseJobKey(key).namespace;
-/** Returns the task's key and its Pod's key. */
 export const keysOf = memoize(({ group: { jobKey }, podName }: PendingTask) => ({
   task: `${jobKey}#${podName}`,
   pod: { name: podName, namespace: namespaceOf(jobKey) },

@@ -132,7 +132,7 @@ export class DeviceBook {
     );
   }
 
-  /** Updates the nodes of these slices, and their Pods. */
+  /** Recounts the devices of these slices' nodes and their Pods. `revise` changes only a cache. */
   #revise(slices: readonly ResourceSlice[]): void {
     const { nodes, pods } = this.#sources;
     for (const name of new Set(slices.flatMap(SLICE_INDEXERS.node))) {

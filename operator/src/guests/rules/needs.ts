@@ -53,6 +53,7 @@ export const needsOf = memoize((pod: GuestPod): Needs => {
   const { role, tier, priority, resources, revocable } = taskViewOf(pod);
   const service = serviceOfGuest(pod);
   const jobKey = podSetKeyOf(namespace, pod.guest.set);
+  // kube-scheduler must agree, and it counts the Pods of dead nodes for affinity too.
   const placement = { ...readPlacement(pod, namespace), countsLostPods: true };
   const constraints = poolListOf(pod);
   const terms = {

@@ -128,6 +128,7 @@ function readAllSettings(pod: Pod, reading: OwnerReading | undefined): Settings 
   const tier = read(GUEST_SETTING.tier, TIER);
   const priority = read(GUEST_SETTING.priority, wholeNumber(0, MAX_PRIORITY));
   const pools = read(GUEST_SETTING.pools, POOLS);
+  // `member` is set if the Pod's owner, such as a training job, describes the gang itself.
   const own = member ? gangOfOwner(member, errors) : gangOfSettings(pod, { read, errors }, reading);
   const { gangName, gang, sizedBy } =
     tier === 'revocable' ? own : withPodGroup(pod, own, reading?.group);

@@ -41,6 +41,7 @@ export const boundMsOf = (pod: Pod): number =>
 
 /** True if kube-scheduler has bound a guest that waited without a gate, and that its owner would replace. */
 export function isBoundWhileWaiting(before: Pod, after: Pod): boolean {
+  // `unplaced` means that Mezzo removed the gate, but left the choice of a node to kube-scheduler.
   const wasWaiting =
     before.guest?.isWaiting === true ||
     (!hasNode(before) && admittedAsOf(before)?.unplaced === true);

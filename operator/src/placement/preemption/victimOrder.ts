@@ -29,7 +29,7 @@ export class VictimOrder {
   readonly #wasRefused: (uid: string) => boolean;
   /** Returns a task's current role, tier, priority and gang. */
   readonly standingOf: (task: TaskView) => Standing;
-  /** Counts only the chosen victims as removed. The forecast's copy also counts those being tried. */
+  /** Counts only chosen victims as removed, while the forecast also counts those being tried. */
   readonly #essentials: Essentials;
   /** How many members of each gang are victims in the forecast, by job uid. */
   readonly #lostMembers = new Map<string | undefined, number>();
@@ -238,7 +238,7 @@ export class VictimOrder {
     return this.#sharesIn(this.#poolAt(agent)).placeOf(role);
   }
 
-  /** See `RoleShares.compareShares`. Without a pool, the shares are those in the whole cluster. */
+  /** Compares two roles by their shares in the pool, or without a pool in the whole cluster. */
   compareShares(left: string, right: string, pool?: string): number {
     const scope = this.#forecast.pools.length > 1 ? pool : undefined;
     return this.#sharesIn(scope).compareShares(left, right);

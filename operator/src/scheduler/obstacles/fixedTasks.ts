@@ -37,7 +37,8 @@ import { countedValues, type Subject } from './obstacleTable.ts';
  * Example: production services use 7 of the 8 CPUs of each agent. A task of another role that needs 2
  * CPUs can neither evict them nor wait for their end.
  *
- * A `TaskKind` is the running tasks with one role, tier and priority. The `Subject` is the waiting task.
+ * The `Subject` is the waiting task. A `TaskKind` is the running tasks with one role, tier and
+ * priority, and a `Stock` those on one agent. *Lasting* tasks do not end by themselves.
  */
 export class FixedTasks {
   readonly #index: TaskIndex;
@@ -129,7 +130,7 @@ export class FixedTasks {
     return kindsByBranch(this.#index.kinds()).get(role) ?? [];
   }
 
-  /** Returns a function for the room of an agent beside those of its tasks that are fixed. */
+  /** The room of an agent beside its fixed tasks. `withheld` is the room of suspended Reservations. */
   #roomBeside(isFixed: (kind: TaskKind) => boolean): (here: WithStock) => Resources {
     return memoize(({ agent, stock }) =>
       subtract(

@@ -46,6 +46,7 @@ export function decideOverhead(
       ? Math.min(count, minTogetherOf(group))
       : 1;
   const needed = times(group.resources, together);
+  // Only the user's own constraints count, not those derived from claims or earlier failures.
   const constraints = group.constraints.filter(isWritten);
   const taken = sizes
     .filter(({ room, perAgent }) => fits(needed, room) && !fits(needed, subtract(room, perAgent)))

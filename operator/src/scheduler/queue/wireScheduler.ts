@@ -18,7 +18,6 @@ interface Options extends Omit<WorkloadSchedulerOptions, 'starts' | 'shareTree' 
   readonly metrics: Metrics;
 }
 
-/** Creates the scheduler. Connects it to the allocation loop and to the start-time metrics. */
 export function wireScheduler(options: Options): WorkloadScheduler {
   const { world, clock, metrics } = options;
   const { state: allocation } = options.loop;
@@ -38,6 +37,7 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     },
     jobUse: allocation.usageHistory().jobs,
     guarantees: () => guaranteesAtRisk(options),
+    // The use of quotas, including what updating jobs keep for a rollback. Unset if none keeps any.
     kept: () => {
       if (rollbackQuotasIn(world).length === 0) return undefined;
       const gathered = allocation.snapshot();

@@ -12,7 +12,7 @@ import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
 import { frameworkKeyOf, type Preempted, type Workload, type Workloads } from '../workload.ts';
 
-/** The length of `status.preempted`. */
+/** The greatest length of `status.preempted`. */
 export const MAX_LOSSES = 10;
 
 export interface Loss {
@@ -103,7 +103,7 @@ export function withPreempted(records: readonly Preempted[], record: Preempted):
   return [...records, { ...record, number }].slice(-MAX_LOSSES);
 }
 
-/** True if the unfinished preemptions take the gang of this victim below its minimum. */
+/** True if this victim's gang falls below its minimum without the `openVictims` (Pod uids). */
 export function stopsGang(
   { world, workloads }: Pick<SchedulerTools, 'world' | 'workloads'>,
   { pod, jobKey = '', jobUid = '' }: TaskView,

@@ -32,7 +32,7 @@ export function rulesAgainst(
   const all = rulesOf(record);
   if (all.length < 2 || preemptor === undefined) return all;
   const { role, tier, priority } = preemptor;
-  // Suppose that the waiting task is essential, which gives it the highest rank that it can have.
+  // Suppose that its service lacks 1 essential task, which gives the waiting task its highest rank.
   const byRank = ruleFor(rankOfWaiting({ role, tier, priority }, 1), victim);
   const own = all.filter((rule) => (byRank ? rule === byRank : isReclaim(rule)));
   return own.length > 0 ? own : all;

@@ -1,5 +1,6 @@
 // Chooses the agents of an accumulation. Each instance gets a *place*: a growing hold on one agent.
 // Accumulated room is idle, so only a few agents may accumulate, each for one workload at a time.
+// An accumulation's `lacking` places are those at which the instance cannot start yet.
 
 import { batchesOf } from '../../../../../common/model/gang.ts';
 import type { AgentId } from '../../../../../common/model/ids.ts';
@@ -70,10 +71,11 @@ export function* shortlistAgents(
     within(wanted.pool, forecast.agentsFor(group)),
     {
       count: gang?.minCount ?? Math.min(wanted.tasks, MAX_AGENTS),
+      // Extra entries make up for the avoided and held agents, which `placesBeside` skips.
       spare: wanted.avoided.size + accumulated.accumulations.flatMap(({ places }) => places).length,
     },
   );
-  forecast.forget(group);
+  forecast.forget(group); // Drops only a cache, which would be costly to keep up to date.
   return new Set(agents.map(({ id }) => id));
 }
 

@@ -59,7 +59,7 @@ interface ExpectedUse {
 export interface AwaitedOffers {
   /** When the group must search again. No change of the cluster announces a declined offer. */
   readonly changesAtMs: number;
-  /** The awaited offers. Unset if there are none. */
+  /** Unset if no offer is awaited. */
   readonly ids?: ReadonlySet<OfferId>;
   /** True if an offer exists that is not awaited. */
   readonly mayRescind: (forecast: Forecast) => boolean;
@@ -136,6 +136,7 @@ const offersBy = memoizePair(({ allocation, demands }: PlanTools, forecast: Fore
 function awaitedBy(tools: PlanTools, forecast: Forecast, group: TaskGroup): readonly Offer[] {
   const { all, pools } = offersBy(tools, forecast);
   const ownFramework = group.offer?.framework;
+  // A framework that has just declined room for this task may take no offer from anybody.
   if (ownFramework !== undefined && !tools.demands.get(ownFramework)?.isLikelyToStart(group))
     return all;
   const possibleAgents = lazy(() => new Set(forecast.agentsFor(group).map(({ id }) => id)));

@@ -36,6 +36,7 @@ function termsOf(objects: readonly PoolObject[], pool: PoolChoice): readonly Ter
   const { name, selector, otherValues } = pool;
   if (Object.hasOwn(selector, HOSTNAME_LABEL)) return [];
   const own = requirementsOf(selector, 'In');
+  // `otherValues` stands for the pools of those values of a `byLabel` that are not seen yet.
   if (otherValues) own.push({ key: otherValues.key, operator: 'Exists' });
   if (otherValues?.except.length)
     own.push({ key: otherValues.key, operator: 'NotIn', values: otherValues.except });
