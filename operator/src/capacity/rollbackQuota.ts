@@ -35,7 +35,6 @@ import { gatherRoleTable } from './roleTable.ts';
 /** The part of a role's quota that an update keeps free, so that the job can still roll back. */
 export interface RollbackQuota
   extends Pick<TaskGroup, 'jobUid' | 'jobKey' | 'role' | 'tier' | 'priority' | 'resources'> {
-  /** The amounts that are kept in each pool. */
   readonly inPools?: readonly PoolAmounts[] | undefined;
 }
 
@@ -44,14 +43,11 @@ interface PoolAmounts {
   readonly resources: Resources;
 }
 
-/** The caches from which `RollbackQuota` is computed. */
 type RollbackQuotaSources = Pick<World, 'serviceJobs' | 'pods' | 'nodes' | 'roles' | 'quotas'>;
 
 /**
- * Returns the rollback quota of each running update. It is the job's resources at the start of the
- * update minus its current resources. Jobs in roles without a quota have none.
- * Source: Aurora `QuotaManager`, which charges an update for the larger of its old and new
- * resources.
+ * Returns the rollback quota of each running update. Jobs in roles without a quota have none.
+ * Source: Aurora `QuotaManager`, which charges an update for the larger of its old and new size.
  */
 export function rollbackQuotasIn(world: RollbackQuotaSources): readonly RollbackQuota[] {
   return entryOf(books, world.serviceJobs, () => new RollbackBook(world)).list();
@@ -107,7 +103,7 @@ class RollbackBook {
     const { specs } = gatherRoleTable(this.#world);
     if (this.#cachedList?.roles === specs) return this.#cachedList.quotas;
     const quotas = [...this.#updates.values()].flatMap(
-      ({ quota }) => (quota && underQuotas(quota, specs)) ?? [],
+      ({ quota }) => (quota && whereRoleHasQuota(quota, specs)) ?? [],
     );
     this.#cachedList = { roles: specs, quotas: quotas.length === 0 ? NO_QUOTAS : quotas };
     return this.#cachedList.quotas;
@@ -168,13 +164,17 @@ const reducedBy = (quota: RollbackQuota, used: ByPool): RollbackQuota | undefine
   });
 
 /** Keeps the amounts of the cluster, and of each pool, only if the job's role has a quota there. */
-function underQuotas(quota: RollbackQuota, specs: readonly RoleSpec[]): RollbackQuota | undefined {
-  const isBoundBy = (roles: readonly RoleSpec[]): boolean =>
+function whereRoleHasQuota(
+  quota: RollbackQuota,
+  specs: readonly RoleSpec[],
+): RollbackQuota | undefined {
+  const hasQuotaAmong = (roles: readonly RoleSpec[]): boolean =>
     pathAndAncestors(quota.role).some((path) => rolesWithQuota(roles).has(path));
   return unlessEmpty({
     ...quota,
-    resources: isBoundBy(specs) ? quota.resources : NO_RESOURCES,
-    inPools: quota.inPools?.filter(({ name }) => isBoundBy(rolesIn(specs, name))),
+    resources: hasQuotaAmong(specs) ? quota.resources : NO_RESOURCES,
+    // `rolesIn` presents a pool as a cluster of its own, so the same test serves for it.
+    inPools: quota.inPools?.filter(({ name }) => hasQuotaAmong(rolesIn(specs, name))),
   });
 }
 
@@ -200,7 +200,6 @@ function quotaAtStartOf({ metadata, spec, status }: ServiceJobObject): RollbackQ
   };
 }
 
-/** Returns what the job had in each pool when the update began. */
 export function heldInPoolsOf(
   update: NonNullable<ServiceJobObject['status']>['update'],
 ): readonly PoolAmounts[] {

@@ -20,7 +20,6 @@ import type {
   ClusterTotals,
 } from '../allocator/types.ts';
 
-/** The free resources of an agent that the jobs of one role may use. */
 export interface Room {
   readonly resources: Resources;
   /** The part of `resources` that is reserved for the role or for one of its ancestors. */
@@ -42,8 +41,8 @@ export function roomFor(
 
 /**
  * Returns what is unused in the reservations that `role` may use, and outside all reservations.
- * Other Pods may leave less free than is reserved. The reservations then get it in their order, as
- * they do in the allocator.
+ * Other Pods may leave less free than is reserved. The first reservations then come first, as in
+ * the allocator: if 3 CPUs are free and two reservations have 2 unused each, they get 2 and 1.
  */
 export function freeParts(agent: AllocatorAgent, role: string, allocations: readonly Allocation[]) {
   const charged = chargeReservations(agent, allocations);
@@ -81,7 +80,6 @@ export const totalFor = (
 /** An offer can be rescinded, so its room does not count as taken. */
 export const isTaken = ({ kind }: Allocation): boolean => kind !== 'offer';
 
-/** Returns what `taken` leaves free on an agent. */
 export const roomBeside = (agent: AllocatorAgent, taken: readonly Allocation[]): AgentRoom => ({
   resources: subtract(agent.total, sumOf(taken.map((allocation) => allocation.resources))),
   revocable: subtract(agent.revocable, sumOf(taken.map((allocation) => allocation.revocable))),

@@ -63,7 +63,7 @@ function joiningParts(parts: readonly OwnedPart[]) {
  * Some owners, such as a JobSet or a RayCluster, describe a gang in their spec. The gang has
  * *parts*, such as a leader and workers, each with a Pod template and a minimum. Returns the gang
  * and the part of one Pod, and the settings that the gang shares; undefined if the Pod is no
- * member.
+ * member. `object` is the owner's object. Without `partName`, the Pod's metadata tells its part.
  */
 export function decideMembership(
   pod: Pod,

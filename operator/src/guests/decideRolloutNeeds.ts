@@ -36,7 +36,7 @@ function sizeForUpdate(pods: Members, owner: Owner | undefined): number | undefi
   const runsOnlyNewPods = pods.staying.every((pod) => replicaSetOf(pod) === owner?.current);
   if (runsOnlyNewPods) return undefined;
   if (owner === undefined || canShrink(owner)) return SERVING_AND_REPLACED;
-  // No old Pod may stop before a new one runs beside all replicas.
+  // It has one replica or `maxUnavailable: 0`, so a new Pod must run beside all the old ones.
   return (owner.spec?.replicas ?? 1) + 1;
 }
 

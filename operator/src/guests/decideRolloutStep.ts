@@ -41,7 +41,10 @@ export function progressOf({ ofOwner, current, taken }: RolloutFacts): Progress 
   return { serving: serving.length, renewed: renewed.length, taken };
 }
 
-/** True if no Pod serves in the place of the Pod that was evicted last, and no preemption explains that. */
+/**
+ * True if the last eviction has cost the Deployment a Pod: 4 served before it, 3 serve now, and no
+ * more of them are new. It is false if Mezzo has since `taken` a Pod, which explains the loss.
+ */
 export function isOwedPod(facts: RolloutFacts): boolean {
   const { beforeEviction: before } = facts;
   const { serving, renewed, taken } = progressOf(facts);
@@ -54,8 +57,9 @@ export function isOwedPod(facts: RolloutFacts): boolean {
  * Decides whether one old Pod may be evicted for a new Pod that has no room. A note explains a wait
  * that may need the user.
  *
- * Example: 4 of 5 replicas run. The controller keeps `replicas - maxUnavailable` = 4 old Pods, less one
- * for each available new Pod. So it never stops a running Pod, but it follows each eviction.
+ * Example: there is room for 4 of 5 replicas, and `maxUnavailable` is 1. The controller keeps
+ * 4 Pods available, so it stops none. If Mezzo evicts an old Pod and a new one becomes available in
+ * its room, the controller wants one old Pod less, and the next eviction can follow.
  * Source: Kubernetes `pkg/controller/deployment/rolling.go`.
  */
 export function decideRolloutStep(facts: RolloutFacts): RolloutStep {
@@ -78,7 +82,7 @@ export function decideRolloutStep(facts: RolloutFacts): RolloutStep {
     return waitBecause(
       `has replaced all running Pods, but ends only when ${replicas} run; add capacity, or scale the Deployment to ${serving}`,
     );
-  // The controller is about to stop an old Pod itself.
+  // More Pods serve than the controller must keep, so it is about to stop an old one itself.
   if (serving < replicas && serving > replicas - maxUnavailableOf(deployment)) return WAIT;
   // After an undo, the controller keeps the broken Pod for as long as too few Pods are available.
   if (unready.length > 0) return stepForUnready(unready, facts);
@@ -94,10 +98,9 @@ export function decideRolloutStep(facts: RolloutFacts): RolloutStep {
 }
 
 /**
- * An unready old Pod can be evicted at once, because the user has replaced its template. That
- * differs if the rollout `fallsBack`: Mezzo then treats the template that served last as `current`.
- * The unready Pod has the user's new template, and is evicted only once it has failed or missed its
- * deadline.
+ * An unready old Pod can be evicted at once, because the user has replaced its template. But a
+ * rollout that has lost its last serving Pod `fallsBack`: that Pod's template counts as `current`.
+ * The "old" Pod then has the user's new template, and is evicted only once it fails or is overdue.
  */
 function stepForUnready(unready: readonly GuestPod[], facts: RolloutFacts): RolloutStep {
   const { spec, fallsBack } = facts.deployment;

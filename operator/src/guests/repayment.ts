@@ -17,8 +17,9 @@ const uidOf = ({ pod }: TaskView): string => pod.metadata.uid ?? '';
 
 /**
  * A protected Pod is not evicted for exceeding a limit. Its role has a *debt* instead, and this
- * class evicts other guests of the role until the debt is repaid. There is one instance for each
- * such Pod.
+ * class evicts other guests of the role until the debt is repaid. Each such Pod has one instance.
+ * If it grows from 2 to 4 CPUs, the debt ends when the victims (`repaid`) add up to 2 CPUs, or when
+ * the role is within its limit again.
  */
 export class Repayment {
   readonly #options: RepaymentOptions;
@@ -40,8 +41,9 @@ export class Repayment {
   }
 
   /**
-   * Returns true once nothing is owed. `stopped` holds the Pods that this reconcile has evicted, which
-   * the cache may not show yet. The new victims are added to it.
+   * Returns true if nothing is owed; otherwise evicts what it can, and returns false. `growth` has
+   * the protected Pod before and after its change. `stopped` has the uids of the Pods that this
+   * reconcile has evicted, which the cache may not show yet. The new victims are added to it.
    */
   async advance(growth: Growth, stopped: Set<string>): Promise<boolean> {
     const { world, recorder } = this.#options;

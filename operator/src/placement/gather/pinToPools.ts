@@ -61,7 +61,7 @@ export function pinPlaced(
   if (node === undefined) return pod;
   const { group } = task;
   const { labels } = seenNodeOf(node);
-  // The members of a gang that is choosing its pool must all start in the chosen one.
+  // The node's own pool has been checked. A gang that is choosing its pool may use no other.
   const isSafe = (pool: string): boolean =>
     pool === poolOfNode(node) ||
     (!group.gang?.choosesPool &&
@@ -133,7 +133,10 @@ function usablePools(
   );
 }
 
-/** Returns the pin that allows a node with these `labels`. A Pod without a gate gets none. */
+/**
+ * Returns the pin that allows a node with these `labels`. It is empty if none is needed, or if the
+ * Pod has neither the gate of a job's task (`isGated`) nor that of a guest.
+ */
 function pinFor(
   { world, allocation }: PinSources,
   pod: Pod,
@@ -145,8 +148,8 @@ function pinFor(
     ...poolsWithQuota(allocation.roles()),
     ...poolRulesOf(group).flatMap(({ values = [] }) => values),
   ];
-  // The pool that follows from the labels is always safe. It differs from the node's real pool only
-  // in a cluster that has reached the maximum number of pools.
+  // The pool that follows from the labels must count as safe. It differs from the node's real pool
+  // only in a cluster that has reached the maximum number of pools.
   const { name: own } = poolForLabels(objects, labels) ?? DEFAULT_POOL;
   const pin = decidePin({ objects, labels, named, isSafe: (pool) => pool === own || isSafe(pool) });
   // Leave out the labels that the Pod's own node selector already fixes.

@@ -38,7 +38,7 @@ export class PodAffinity {
 
   /** Updates the counts after another Pod was added (`by` = 1) or removed (`by` = -1). */
   change(pod: SeenPod, by: 1 | -1): void {
-    // A nominated Pod has only held room, and may never start. Only its equals may rely on it.
+    // A nominated Pod is only planned, and may never start. It satisfies only its equals' affinity.
     if (this.#affinityCounts && (!pod.isNominated || isAlike(pod.placement, this.#placement)))
       this.#affinityCounts.change(pod, by);
     for (const counts of this.#antiAffinityCounts) counts.change(pod, by);
@@ -67,9 +67,8 @@ export class PodAffinity {
   }
 
   /**
-   * True if the Pod may start although no existing Pod matches its affinity terms. Kubernetes
-   * allows this if the Pod matches its own terms. Without this exception, a set of Pods with
-   * affinity to each other could never start its first Pod.
+   * Kubernetes lets a Pod start although no existing Pod matches its affinity terms, if it matches
+   * them itself. Otherwise Pods with affinity to each other could never start their first one.
    */
   #mayBeFirst(node: SeenNode): boolean {
     const { podAffinity } = this.#placement;

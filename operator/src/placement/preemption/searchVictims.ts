@@ -14,7 +14,7 @@ export const MAX_VICTIMS = 128;
 /** The most search steps on one agent: for `finding` a set of victims, and for `improving` on it. */
 const MAX_STEPS = { finding: 1_000, improving: 100 } as const;
 
-/** The cost of one step of the search, in visits. */
+/** The cost of one step, in `visits` and in `Effort`. Examining one task is about one visit. */
 const STEP_VISITS = 50;
 /**
  * A `Damage` is a list of criteria, the most important first. This is the index of the number of
@@ -24,7 +24,6 @@ export const COUNT = 9;
 /** The index of the criterion that is lower for victims from roles with a higher share. */
 const ROLE_COST = 10;
 
-/** The input of the search for victims on one agent. */
 export interface VictimSearch {
   readonly forecast: Forecast;
   /** Returns the first obstacle on the agent, given the tasks that are removed so far. */
@@ -56,8 +55,9 @@ export interface SearchResult {
  * 4. If there is no obstacle, the removed tasks suffice. Put back those that are not needed, and
  *    keep the set if it is the best so far.
  *
- * `Effort` limits the work of one decision, and one agent may use half of what is left. If that runs
- * out before any set is found, `chooseGreedily` builds one.
+ * Two limits end the search early. `MAX_STEPS` counts the rounds of step 1 on this agent. `Effort`
+ * is shared by all agents of one decision, and each may use half of what is left. If that runs out
+ * before any set is found, `chooseGreedily` builds one. `forecast.visits` only reports the work.
  *
  * Example: a task needs 2 CPUs and port 80 on a full agent. X has 2 CPUs, and Y has 2 CPUs and the
  * port. The first obstacle is the CPUs, so the search may remove X. The next obstacle is the port,
@@ -92,7 +92,7 @@ export function searchVictims(search: VictimSearch): SearchResult {
     stepsLeft = Math.min(stepsLeft, MAX_STEPS.improving);
   }
 
-  /** Steps 1 to 3. `roleCost` is that of the `chosen` victims. */
+  /** Steps 1 to 3. The `chosen` victims are out of the forecast, and `roleCost` is theirs. */
   function descend(chosen: readonly TaskView[], roleCost = 0): void {
     stepsLeft -= 1;
     const obstacle = search.obstacle();
@@ -172,9 +172,9 @@ function chooseGreedily(search: VictimSearch) {
 }
 
 /**
- * Returns the most promising further victim. `damages` has the damage of each task alone. A task can
- * do more beside the chosen ones, for example as the last of its service. This function updates
- * `damages` for that, but only for the tasks that could be next.
+ * Returns the most promising further victim. `damages` begins with the damage of each task alone.
+ * A task can do more damage after the chosen ones, for example as the last of its service. So its
+ * entry is raised to what it adds to their damage, but only for the tasks that could be next.
  */
 function nextVictim(
   search: VictimSearch,
@@ -182,7 +182,7 @@ function nextVictim(
   obstacle: AgentObstacle,
   damages: Map<TaskView, Damage>,
 ): TaskView | undefined {
-  const withoutTask = chosen.length === 0 ? [] : search.damageOf(chosen);
+  const ofChosen = chosen.length === 0 ? [] : search.damageOf(chosen);
   const options = Array.from(damages, ([task, damage]) => optionOf(task, obstacle.lacks, damage));
   let best: Option | undefined;
   for (const option of options.sort(byPromise)) {
@@ -193,9 +193,9 @@ function nextVictim(
       damages.delete(task);
       continue;
     }
-    const withTask = search.damageOf([...chosen, task]);
+    const ofChosenAndTask = search.damageOf([...chosen, task]);
     const damage = option.damage.map((known, at) =>
-      at < COUNT ? Math.max(known, (withTask[at] ?? 0) - (withoutTask[at] ?? 0)) : known,
+      at < COUNT ? Math.max(known, (ofChosenAndTask[at] ?? 0) - (ofChosen[at] ?? 0)) : known,
     );
     damages.set(task, damage);
     const judged = { ...option, damage };
@@ -206,7 +206,7 @@ function nextVictim(
 
 /** Whether these tasks together may free enough to remove the obstacle. */
 function maySuffice(tasks: readonly TaskView[], { shortage }: AgentObstacle): boolean {
-  // A list of more than `MAX_VICTIMS` tasks may have been shortened, so its sum proves nothing.
+  // `Candidates` may shorten a list of more than `MAX_VICTIMS` tasks, so its sum proves nothing.
   if (shortage === undefined || tasks.length > MAX_VICTIMS) return tasks.length > 0;
   const freed = tasks.reduce((sum, task) => sum + amountOf(task.resources, shortage.name), 0);
   return freed >= shortage.amount;
@@ -224,7 +224,10 @@ export function isAllowed(
   );
 }
 
-/** Returns `chosen` without the victims that are not needed. It tries the most damaging first. */
+/**
+ * Returns `chosen` without the needless victims. `toggle` puts each back in the forecast,
+ * the most damaging first, to see if an obstacle returns. In the end all are removed again.
+ */
 function withoutNeedless(search: VictimSearch, chosen: readonly TaskView[]): readonly TaskView[] {
   const { forecast } = search;
   const spared = new Set<TaskView>();
@@ -239,10 +242,9 @@ function withoutNeedless(search: VictimSearch, chosen: readonly TaskView[]): rea
 }
 
 /**
- * Returns a function that gives the least possible damage if a given task is the next victim. The
- * search skips the task unless this lower bound beats the best result so far. One victim may not
- * free enough of a missing resource. The bound then also counts the fewest further victims that
- * could free the rest. This lets the search skip most sets of victims.
+ * Returns a function that gives the least possible damage if a given task is the next victim. If 5
+ * CPUs are missing, the task has 1 and the largest option has 2, the bound adds 2 further victims.
+ * This lets step 3 skip most sets of victims.
  */
 function lowerBounds(
   { shortage }: AgentObstacle,

@@ -66,15 +66,15 @@ type DueEviction = Eviction & Loss & { readonly why: string };
 export class Evictions {
   readonly #tools: Tools;
   readonly #preemptor: Pick<Workload, 'key' | 'object' | 'titleOf'>;
-  readonly #allowed = new Set<TaskView>();
-  readonly #refused = new Set<EvictionOrder>();
+  readonly #passedDryRun = new Set<TaskView>();
+  readonly #refusedOrders = new Set<EvictionOrder>();
 
   constructor(tools: Tools, preemptor: Pick<Workload, 'key' | 'object' | 'titleOf'>) {
     this.#tools = tools;
     this.#preemptor = preemptor;
   }
 
-  /** Errors: as `tryEach`. A failed dry run keeps only its own order from going on. */
+  /** A dry run that throws stops only its own order. Its error is thrown after the others ran. */
   async run(orders: readonly EvictionOrder[]): Promise<void> {
     if (orders.every(({ due }) => due.length === 0)) return;
     const all = orders.flatMap((order) => order.victims.map((task) => ({ order, task })));
@@ -83,12 +83,12 @@ export class Evictions {
     // A recent dry run is enough, unless the Pod's disruption budget has run out.
     for (const { task } of all)
       if (refusedEvictions.isAllowed(task) && budgets.limitOf(task.pod)?.left !== 0)
-        this.#allowed.add(task);
+        this.#passedDryRun.add(task);
     try {
-      await this.#dryRun(all.filter(({ task }) => !this.#allowed.has(task)));
+      await this.#dryRun(all.filter(({ task }) => !this.#passedDryRun.has(task)));
     } finally {
       const due = orders
-        .filter(({ victims }) => victims.every((task) => this.#allowed.has(task)))
+        .filter(({ victims }) => victims.every((task) => this.#passedDryRun.has(task)))
         .flatMap((order) => order.due.map((task) => ({ order, task })));
       await this.#evictAll(due);
     }
@@ -98,7 +98,7 @@ export class Evictions {
     const { kube } = this.#tools;
     const byTask = Map.groupBy(evictions, ({ task }) => task);
     await dryRunEvictions(kube, [...byTask.keys()], async (task, refusal) => {
-      if (refusal === undefined) return void this.#allowed.add(task);
+      if (refusal === undefined) return void this.#passedDryRun.add(task);
       // An interrupted attempt may have annotated the Pod as being stopped. It stays, so undo that.
       if (!task.pod.guest && task.pod.metadata.annotations?.[ANNOTATION.intent] !== undefined)
         await spareTask(kube, task.pod);
@@ -116,8 +116,8 @@ export class Evictions {
     const queues = Map.groupBy(byWorkload, (own) => budgetOf(own) ?? own).values();
     const work = async (queue: readonly Eviction[]): Promise<void> => {
       const hasBudget = budgetOf(queue) !== undefined;
-      const size = hasBudget ? 1 : LOSSES_PER_WRITE;
-      const batches = Map.groupBy(queue, (_each, at) => Math.floor(at / size));
+      const batchSize = hasBudget ? 1 : LOSSES_PER_WRITE;
+      const batches = Map.groupBy(queue, (_each, at) => Math.floor(at / batchSize));
       await tryEach(batches, async ([number, batch]) => {
         if (hasBudget && number > 0) await this.#dryRun(this.#stillDue(batch));
         await this.#evictBatch(batch);
@@ -152,7 +152,7 @@ export class Evictions {
   #stillDue(evictions: readonly Eviction[]): readonly Eviction[] {
     return evictions.flatMap(({ order, task: { key, pod } }) => {
       const task = unendedTaskOf(this.#tools.world, key, pod.metadata.uid);
-      const isOver = task === undefined || task.deleting || this.#refused.has(order);
+      const isOver = task === undefined || task.deleting || this.#refusedOrders.has(order);
       return isOver || order.isWanted?.() === false ? [] : { order, task };
     });
   }
@@ -163,7 +163,7 @@ export class Evictions {
     const { id, instance } = order.record;
     const title = preemptor.titleOf?.(instance) ?? preemptor.key;
     const rules = namesOf(rulesAgainst(order.record, tools.workloads.get(preemptor.key), task));
-    // A plan that reclaims may also preempt within its own role.
+    // The plan has one rule, but may also evict a task of its own role, for priority alone.
     const isByPriority = rules.length === 1 && rules[0] === 'HigherPriority';
     const rule = isByPriority ? 'PriorityWithinRole' : order.record.rule;
     return {
@@ -186,8 +186,8 @@ export class Evictions {
 
   #refuse({ order, task }: Eviction, answer: string): void {
     this.#tools.refusedEvictions.add(task, answer);
-    if (this.#refused.has(order)) return;
-    this.#refused.add(order);
+    if (this.#refusedOrders.has(order)) return;
+    this.#refusedOrders.add(order);
     const refusal = `${task.key} on ${task.agent} cannot be evicted: ${answer}`;
     this.#tools.recorder.event(this.#preemptor.object, 'Warning', 'PreemptionBlocked', refusal);
     order.onRefused?.(`needs other victims, because ${refusal}`);

@@ -48,7 +48,7 @@ export class TemplateClaims {
       if (clock.monotonicMs() < entry.dueMs) continue;
       entry.dueMs = clock.monotonicMs() + READ_MS;
       void readClaims({ apiVersion: 'v1', kind: 'Pod', metadata, spec: pod.spec }).then(
-        // kube-scheduler never sees a framework's Pod, so it binds no claim for it.
+        // Only kube-scheduler can bind a `boundLater` claim, and it never sees a framework's Pod.
         (claims) => (entry.rules = claims?.boundLater ? undefined : claims?.constraints),
         logIfBug(log),
       );

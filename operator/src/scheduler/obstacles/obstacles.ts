@@ -40,7 +40,8 @@ const SAFETY_MS = 300_000;
 /**
  * Every task that starts or ends changes the figures, so they are counted again at a limited pace.
  * These are the agents counted per second, over all shapes: `rooms` if only free room has changed,
- * and `agents` if an agent itself has. Outdated figures never last longer than `reportIntervalMs`.
+ * and `agents` if an agent itself has. So with 10 blocked shapes and 1,000 agents, figures last 5 s
+ * or 0.5 s. Outdated figures never last longer than `reportIntervalMs`.
  */
 const RECOUNT_RATE = { rooms: 2_000, agents: 20_000 } as const;
 const MAX_SHAPES = 20_000;
@@ -70,6 +71,7 @@ type Remedy = 'preemption' | 'accumulation';
 /** The results of the searches and counts for one shape. */
 interface Findings {
   readonly sinceMs: number;
+  /** Each remembers which agents have failed its question, and tests only changed ones again. */
   readonly searches: Map<Obstacle | Remedy, AgentSearch>;
   /** An obstacle may come and go every second, so each keeps its figures. */
   readonly figures: Map<Obstacle | undefined, Figures>;
@@ -94,7 +96,7 @@ export class Obstacles {
   #refreshedInCycle: number | undefined;
   /** The number of shapes that had an obstacle in the last `wake`. */
   #blockedShapes = 0;
-  /** The cluster version at which all readers had the right obstacle. */
+  /** The version at which `wake` found no obstacle changed. It has no work while that lasts. */
   #settledAt: string | undefined;
 
   constructor(options: Options) {
@@ -121,7 +123,7 @@ export class Obstacles {
     return this.#sources;
   }
 
-  /** Returns undefined if one task of the group could start. */
+  /** Returns the first obstacle that the group cannot get past; undefined if a task can start. */
   obstacleOf(group: TaskGroup): Obstacle | undefined {
     const findings = this.#findingsOf(group);
     const subject = this.#subjectOf(group);
@@ -130,7 +132,7 @@ export class Obstacles {
     );
   }
 
-  /** Returns an obstacle that the remedy cannot remove, if there is one. */
+  /** Returns an obstacle that the remedy cannot remove, because the `fixed` tasks stay anyway. */
   whyHopeless(group: TaskGroup, remedy: Remedy, fixed: FixedTasks): Obstacle | undefined {
     const findings = this.#findingsOf(group);
     const subject = this.#subjectOf(group);
@@ -270,7 +272,7 @@ const searchIn = ({ searches }: Findings, question: Obstacle | Remedy): AgentSea
   entryOf(searches, question, () => new AgentSearch());
 
 /**
- * Returns the shape of a task. Two workloads share a shape unless a check reads something that only
+ * Two workloads with equal needs share a shape unless a check reads something that only
  * one of them has: its own Pods, labels or holds, or quota that is set aside for it.
  */
 function shapeOf(sources: ClusterSources, group: TaskGroup): string {

@@ -27,7 +27,7 @@ export class PassWrites {
     return await write.catch((error: unknown) => void this.#errors.push(error));
   }
 
-  /** Waits until the plans are stored. Errors: the worst of the failed writes. */
+  /** Waits until the plans are stored. Then throws the worst of the collected errors, if any. */
   async finish(): Promise<void> {
     await Promise.all(this.#plans.splice(0));
     const errors = this.#errors.splice(0);

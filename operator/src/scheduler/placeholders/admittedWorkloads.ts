@@ -7,7 +7,7 @@ import type { QuotaCharge } from '../queue/decideQuotaRoom.ts';
 import { gatherAdmission } from '../queue/gatherAdmission.ts';
 import type { Workload } from '../workload.ts';
 
-/** Maximum number of dry runs that one pass starts. */
+/** Maximum number of dry runs that one `refresh` starts. */
 const MAX_CHECKS = 16;
 const NO_POD_ADMITTED = { limit: { pods: 0, failure: undefined }, charges: [] };
 
@@ -24,9 +24,9 @@ interface Answer {
  */
 export class AdmittedWorkloads {
   readonly #options: AdmissionOptions;
-  /** Its `shape` is the workload's key, so that placeholders stay while a new template is checked. */
+  /** Its key, `shape`, names the workload, so placeholders stay while a new template is checked. */
   readonly #cache: DryRunCache<Answer>;
-  /** The free amount of each ResourceQuota entry at its last check, less the launches since. */
+  /** By `QuotaCharge.key`: what a ResourceQuota had free at its last check, less later starts. */
   readonly #free = new Map<string, number>();
 
   constructor(options: AdmissionOptions) {
@@ -35,35 +35,35 @@ export class AdmittedWorkloads {
   }
 
   /** Returns undefined if the workload has had no answer yet. */
-  isAdmitted(key: string): boolean | undefined {
-    const kind = this.#answerOf(key)?.kind ?? 'unanswered';
+  isAdmitted(workloadKey: string): boolean | undefined {
+    const kind = this.#answerOf(workloadKey)?.kind ?? 'unanswered';
     return kind === 'unanswered' ? undefined : kind === 'admitted';
   }
 
   /** Returns what one Pod of the workload needs of each ResourceQuota entry, and what is free. */
-  chargesOf(key: string): readonly QuotaCharge[] {
-    return (this.#answerOf(key)?.charges ?? []).map((charge) => ({
+  chargesOf(workloadKey: string): readonly QuotaCharge[] {
+    return (this.#answerOf(workloadKey)?.charges ?? []).map((charge) => ({
       ...charge,
       free: this.#free.get(charge.key) ?? charge.free,
     }));
   }
 
-  noteLaunch(key: string): void {
-    for (const charge of this.chargesOf(key))
+  noteLaunch(workloadKey: string): void {
+    for (const charge of this.chargesOf(workloadKey))
       this.#free.set(charge.key, charge.free - charge.needed);
   }
 
   /**
    * Forgets the workloads that wait no more, and starts the checks that are due. A workload is checked
-   * if it has been checked before, or is `wanted`: it is about to get placeholders.
+   * if it has been checked before, or if it is about to get placeholders.
    */
-  refresh(waiting: readonly PendingTask[], wanted: readonly string[]): void {
+  refresh(waiting: readonly PendingTask[], gettingPlaceholders: readonly string[]): void {
     const { clock, log, workloads } = this.#options;
     const tasks = Map.groupBy(waiting, ({ group }) => group.jobKey);
     const checkedBefore = this.#cache.retain((key) => tasks.has(key));
     this.#keepQuotasOf(checkedBefore);
     const dueMs = (key: string): number => this.#cache.last({ shape: key })?.dueMs ?? 0;
-    const due = [...new Set([...wanted, ...checkedBefore])]
+    const due = [...new Set([...gettingPlaceholders, ...checkedBefore])]
       .filter((key) => tasks.has(key) && dueMs(key) <= clock.monotonicMs())
       .sort((left, right) => dueMs(left) - dueMs(right))
       .flatMap((key) => workloads.get(key) ?? [])
@@ -81,12 +81,13 @@ export class AdmittedWorkloads {
     for (const entry of this.#free.keys()) if (!used.has(entry)) this.#free.delete(entry);
   }
 
-  #answerOf(key: string): Answer | undefined {
-    return this.#cache.last({ shape: key })?.answer;
+  #answerOf(workloadKey: string): Answer | undefined {
+    return this.#cache.last({ shape: workloadKey })?.answer;
   }
 
   async #check(workload: Workload, tasks: readonly PendingTask[]): Promise<void> {
     const demand = workload.pending.find(({ task }) => task.podName === tasks[0]?.podName);
+    // Ask about any number of Pods. `limit` is set if the API server would admit only so many.
     const wanted = Number.POSITIVE_INFINITY;
     const { limit, charges = [] } = demand
       ? await gatherAdmission(this.#options, workload, { demand, tasks, wanted })

@@ -63,7 +63,7 @@ interface Options
   readonly settings: PlaceholderSettings;
   readonly scheduler: Pick<WorkloadScheduler, 'waiting' | 'heldUpdates'>;
   readonly podSets: { lackingNodes(): readonly PendingTask[] };
-  /** The guests that have lost their gate without a node, or are losing it. */
+  /** The guests whose gate Mezzo has removed, or is removing, without choosing a node. */
   readonly unplaced: { list(): readonly Pod[] };
   /** False while a new leader does not know all waiting tasks yet. */
   readonly knowsWaiting: () => boolean;
@@ -72,17 +72,13 @@ interface Options
 const ROUND_MS = 1_000;
 /** After a write of a placeholder fails, its workload gets no new placeholders for this long. */
 const RETRY_MS = 10_000;
-/** The time grows with the number of such workloads, because a policy may refuse every placeholder. */
+/** With over 50 paused workloads the pause grows, because a policy may refuse every placeholder. */
 const RETRY_MS_PER_OWNER = 200;
 /** A launch waits at most this long for the deletion of its placeholder. */
 const HAND_OVER_MS = 2_000;
 const CONCURRENT_WRITES = 8;
 
-/**
- * Keeps one placeholder Pod for each task that needs a new node.
- * Guarantees: no placeholder is ever bound to a node, so a placeholder takes no room from a task
- * and is not charged to a role.
- */
+/** Guarantees: no placeholder is bound to a node, so none takes room or is charged to a role. */
 export class PlaceholderController implements Controller {
   readonly name = 'placeholder';
   readonly watches: readonly Watch[] = [
@@ -96,7 +92,7 @@ export class PlaceholderController implements Controller {
   readonly #options: Options;
   readonly #writer: PlaceholderWriter;
   readonly #admitted: AdmittedWorkloads;
-  readonly #paused: ExpiringCache<true>;
+  readonly #pausedWorkloads: ExpiringCache<true>;
   /**
    * The keys of the workloads and frameworks that have launched a task during the current round. The
    * round creates no placeholders for them, because its count of their waiting tasks is outdated.
@@ -107,7 +103,7 @@ export class PlaceholderController implements Controller {
     this.#options = options;
     this.#writer = new PlaceholderWriter(options);
     this.#admitted = new AdmittedWorkloads(options);
-    this.#paused = new ExpiringCache(options.clock, options.settings.maxPods);
+    this.#pausedWorkloads = new ExpiringCache(options.clock, options.settings.maxPods);
   }
 
   async reconcile(): Promise<WorkResult> {
@@ -145,7 +141,7 @@ export class PlaceholderController implements Controller {
     const all = this.#waiting();
     this.#rotateOwners(all);
     // A Pod that kube-scheduler has tried, or is about to try, asks for its node itself.
-    const visibleUids = new Set(
+    const seenByAutoscaler = new Set(
       [...world.pods.byIndex(UNSCHEDULABLE, UNSCHEDULABLE), ...unplaced.list()].map(
         ({ metadata }) => metadata.uid,
       ),
@@ -153,7 +149,7 @@ export class PlaceholderController implements Controller {
     // Most tasks start before their first report, and need no placeholder.
     const dueMs = clock.nowMs() - FIRST_PENDING_REPORT_MS;
     const waiting = all.filter(
-      ({ sinceMs, gatedUid }) => sinceMs <= dueMs && !visibleUids.has(gatedUid),
+      ({ sinceMs, gatedUid }) => sinceMs <= dueMs && !seenByAutoscaler.has(gatedUid),
     );
     // A new leader leaves the placeholders of frameworks alone until it knows what these wait for.
     const isUndecided = (pod: Pod): boolean =>
@@ -180,7 +176,7 @@ export class PlaceholderController implements Controller {
         .filter((key) => !settings.isManagedOnly && this.#admitted.isAdmitted(key) === undefined),
     );
     await tryEach(surplus, (pod) => this.#writer.withdraw(pod), CONCURRENT_WRITES);
-    await this.#publish(
+    await this.#createMissing(
       wanted.filter((pod) => !this.#writer.isPublished(pod) && !unchecked.has(ownerKeyOf(pod))),
     );
     if (settings.isManagedOnly) return;
@@ -194,14 +190,12 @@ export class PlaceholderController implements Controller {
     const { scheduler, world, podSets, settings } = this.#options;
     if (!settings.isManagedOnly) return scheduler.waiting();
     if (world.pods.byIndex('unboundGuest', 'gated').length === 0) return [];
+    // Gated Pods, gang members yet to be created, and gangs that are blocked for lack of nodes.
     const guests = scheduler.waiting().filter((task) => task.gatedUid || task.isExpected);
     return [...guests, ...podSets.lackingNodes()];
   }
 
-  /**
-   * Lets other workloads ask first if the placeholders of one have long brought it no start, and
-   * reports that.
-   */
+  /** If a workload's placeholders have long brought it no start, lets the others ask first. */
   #rotateOwners(waiting: readonly PendingTask[]): void {
     const { scheduler, world, clock, settings } = this.#options;
     const successors = [...scheduler.heldUpdates.values()].flat();
@@ -222,9 +216,10 @@ export class PlaceholderController implements Controller {
    * Creates the missing placeholders, but starts no further write after `ROUND_MS`. The next round
    * decides again whether the remaining placeholders are still needed.
    */
-  async #publish(missing: readonly Pod[]): Promise<void> {
+  async #createMissing(missing: readonly Pod[]): Promise<void> {
     const { kube, clock, settings } = this.#options;
     const { namespace, isManagedOnly } = settings;
+    // `OwnQuotas` keeps half of each ResourceQuota in this namespace free for Mezzo's own Pods.
     const ownQuotas = lazy(async () =>
       isManagedOnly
         ? new OwnQuotas((await kube.list<ResourceQuota>(RESOURCE_QUOTAS, { namespace })).items)
@@ -235,7 +230,7 @@ export class PlaceholderController implements Controller {
     const publish = async (pod: Pod): Promise<void> => {
       const key = ownerKeyOf(pod);
       const isWanted = () => !this.#outdated.has(key);
-      if (!isWanted() || this.#paused.get(key) || clock.monotonicMs() > untilMs) return;
+      if (!isWanted() || this.#pausedWorkloads.get(key) || clock.monotonicMs() > untilMs) return;
       try {
         const refusal = (await ownQuotas())?.charge(pod);
         if (refusal !== undefined) return this.#pause(key, refusal);
@@ -257,8 +252,12 @@ export class PlaceholderController implements Controller {
   }
 
   #pause(key: string, cause: string): void {
-    if (this.#paused.get(key)) return;
-    this.#paused.set(key, true, Math.max(RETRY_MS, this.#paused.size * RETRY_MS_PER_OWNER));
+    if (this.#pausedWorkloads.get(key)) return;
+    this.#pausedWorkloads.set(
+      key,
+      true,
+      Math.max(RETRY_MS, this.#pausedWorkloads.size * RETRY_MS_PER_OWNER),
+    );
     this.#event(
       key,
       'Warning',

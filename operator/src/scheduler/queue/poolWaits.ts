@@ -21,7 +21,6 @@ interface Options extends Pick<SchedulerTools, 'world' | 'workloads' | 'clock'> 
   readonly loop: Pick<AllocationLoop, 'state'>;
   readonly consumption: () => RoleConsumption;
   readonly mayUseReservations: (role: string) => boolean;
-  /** Asks for a call of `review`. */
   readonly onDue: () => void;
 }
 
@@ -36,6 +35,10 @@ interface TaskWaits {
  * later pools. Until then, the queue has the task with one more constraint, which closes those pools.
  * So placement, passes and placeholders obey the wait without knowing of it. `RetryWaits` closes
  * single agents to a retry in the same way.
+ *
+ * The queue passes a workload's tasks through `apply`. When a wait ends, a timer calls `onDue`.
+ * `review` then names the workloads whose waits have changed, and the queue applies them again.
+ * Holds matter because a pool in which room is held for a task is never closed to it.
  * Guarantees: a wait for a pool follows from `PendingTask.sinceMs`, so a new leader continues it.
  */
 export class PoolWaits {
@@ -64,7 +67,7 @@ export class PoolWaits {
     });
   }
 
-  /** Returns the pending tasks of a workload, with the pools and agents that are closed to them now. */
+  /** Returns the pending tasks of a workload, with constraints that close pools and agents. */
   apply(key: string, pending: readonly Demand[]): readonly Demand[] {
     const waits = this.#refresh(key, pending);
     if (pending.length === 0) this.#applied.delete(key);
@@ -80,19 +83,18 @@ export class PoolWaits {
     return this.#retries.apply(key, inOpenPools);
   }
 
-  /** Returns the workloads whose waits have changed since `apply`. */
   review(holds: LedgerNews['holds']): readonly string[] {
     this.#holds = holds;
     const retrying = this.#retries.review();
-    this.#reviewAt(this.#retries.nextEndMs());
-    const withOtherPools = [...this.#mayStillWait].filter((key) => {
+    this.#reviewNoLaterThan(this.#retries.nextEndMs());
+    const withChangedPoolWaits = [...this.#mayStillWait].filter((key) => {
       const { pending = [], fingerprint } = this.#applied.get(key) ?? {};
       return fingerprintOf(this.#refresh(key, pending)) !== fingerprint;
     });
-    return [...new Set([...withOtherPools, ...retrying])];
+    return [...new Set([...withChangedPoolWaits, ...retrying])];
   }
 
-  /** Returns the waits for a report, if there are any. */
+  /** Returns the waits, if there are any, for the report of why a group is pending. */
   waitOf(group: TaskGroup, sinceMs: number): TaskWaits | undefined {
     const pools = this.#poolWaitOf(group, sinceMs);
     const retry = this.#retries.waitOf(group.jobKey);
@@ -118,7 +120,7 @@ export class PoolWaits {
     for (const { group, sinceMs, demands } of waitingAlike(pending)) {
       const longestMs = this.catalog
         .choicesOf(group)
-        .reduce((sum, step) => sum + fallbackMsOf(step), 0);
+        .reduce((sum, equallyLiked) => sum + fallbackMsOf(equallyLiked), 0);
       if (this.#options.clock.nowMs() >= sinceMs + longestMs) continue;
       this.#mayStillWait.add(key);
       for (const [ownHolds, alike] of byHolds(demands, holds)) {
@@ -126,7 +128,7 @@ export class PoolWaits {
         if (wait !== undefined) waits.set(alike, wait);
       }
     }
-    for (const { untilMs } of waits.values()) this.#reviewAt(untilMs);
+    for (const { untilMs } of waits.values()) this.#reviewNoLaterThan(untilMs);
     return waits;
   }
 
@@ -151,7 +153,7 @@ export class PoolWaits {
     return this.#options.world.pools.list().some(({ spec }) => (spec.fallbackSeconds ?? 0) > 0);
   }
 
-  #reviewAt(atMs: number): void {
+  #reviewNoLaterThan(atMs: number): void {
     const { clock, onDue } = this.#options;
     if ((this.#timer?.atMs ?? Number.POSITIVE_INFINITY) <= atMs) return;
     this.#timer?.cancel();
@@ -202,13 +204,13 @@ function byHolds(demands: readonly Demand[], holds: readonly Hold[]) {
   return Map.groupBy(demands, ({ task }) => byInstance.get(task.instance) ?? NO_HOLDS);
 }
 
-const narrowed = memoize((_group: TaskGroup) => new Map<string, TaskGroup>());
+const groupsByClosedPools = memoize((_group: TaskGroup) => new Map<string, TaskGroup>());
 
 /** Adds the constraint of a wait. Tasks with the same closed pools share one group object. */
 export function withPoolWait(group: TaskGroup, wait: PoolWait | undefined): TaskGroup {
   if (wait === undefined) return group;
   const rule = { attribute: POOL_ATTRIBUTE, operator: 'NotIn', isPoolWait: true } as const;
-  return entryOf(narrowed(group), wait.closed.join(), () => ({
+  return entryOf(groupsByClosedPools(group), wait.closed.join(), () => ({
     ...group,
     constraints: [...group.constraints, { ...rule, values: wait.closed }],
   }));

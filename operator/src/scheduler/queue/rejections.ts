@@ -29,8 +29,8 @@ export class Rejections {
   readonly #byTask = new Map<string, Rejection>();
 
   /** Returns the fault of a workload: why the API server refused the Pod of its probe task. */
-  faultOf(key: string): JobFault | undefined {
-    return this.#probeOf(key)?.fault;
+  faultOf(workloadKey: string): JobFault | undefined {
+    return this.#probeOf(workloadKey)?.fault;
   }
 
   /** Returns the earliest time at which the task may be launched. */
@@ -57,8 +57,8 @@ export class Rejections {
   }
 
   /** Notes that a task has started. If it had been refused, ends its workload's back-offs and returns true. */
-  endWith(started: string): boolean {
-    const key = this.#byTask.get(started)?.key;
+  endWith(startedTaskKey: string): boolean {
+    const key = this.#byTask.get(startedTaskKey)?.key;
     if (key === undefined) return false;
     for (const [task, rejection] of this.#byTask)
       if (rejection.key === key) this.#byTask.delete(task);
@@ -66,15 +66,15 @@ export class Rejections {
   }
 
   /** Forgets a workload's rejections of tasks that are no longer pending, or have a new template. */
-  retain(key: string, demand: readonly Demand[]): void {
+  retain(workloadKey: string, demand: readonly Demand[]): void {
     if (this.#byTask.size === 0) return;
     const hashes = new Map(demand.map(({ task, templateHash }) => [taskKey(task), templateHash]));
     for (const [task, rejection] of this.#byTask)
-      if (rejection.key === key && hashes.get(task) !== rejection.fault.templateHash)
+      if (rejection.key === workloadKey && hashes.get(task) !== rejection.fault.templateHash)
         this.#byTask.delete(task);
   }
 
-  #probeOf(key: string): Rejection | undefined {
-    return this.#byTask.values().find((rejection) => rejection.key === key);
+  #probeOf(workloadKey: string): Rejection | undefined {
+    return this.#byTask.values().find((rejection) => rejection.key === workloadKey);
   }
 }

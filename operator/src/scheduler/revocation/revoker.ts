@@ -42,10 +42,7 @@ const LACKS = {
   idleCpu: { rule: 'OwnerNeedsCpu', words: 'idle CPU' },
 } as const;
 
-/**
- * Grace period for evictions under memory pressure. It is short, because the kernel kills processes
- * when memory runs out.
- */
+/** The grace period under memory pressure. It is short, or the kernel would kill processes. */
 export const MEMORY_GRACE_SECONDS = 2;
 const MAX_TRIES = 10;
 const STATIC_POD_HASH = 'kubernetes.io/config.hash';
@@ -53,7 +50,7 @@ const RETRY_MS = 200;
 
 /**
  * Tells each node which of its Pods borrow revocable capacity, and evicts one of them when the node
- * asks for that. There are two ways to ask:
+ * asks for that. An *owner* is a Pod whose idle CPU they borrow. There are two ways to ask:
  * - An *actuator*, the optional program on a node that throttles borrowers, reports that throttling
  *   has not freed enough CPU, or that memory is short (`answer`).
  * - On a node without an actuator, the node agent reports that no CPU is idle (`relieve`).
@@ -62,10 +59,7 @@ export class Revoker {
   readonly #options: RevokerOptions;
   /** The actions that run in the background, as "ACTION NODE". */
   readonly #busy = new Set<string>();
-  /**
-   * The nodes on which a borrower was being evicted at their last report. A report is an average
-   * since the one before, so their next report still counts that borrower's CPU, even if it is gone.
-   */
+  /** The nodes on which a borrower was being evicted at their last report. See `relieve`. */
   readonly #awaitsStaleReport = new Set<string>();
   /** Cached Pods whose eviction has begun. The entry ends when the cache gets a newer version. */
   readonly #chosen = new WeakSet<Pod>();
@@ -77,7 +71,7 @@ export class Revoker {
   answer({ node, need, isLimiting }: LendingReport): LendingAnswer {
     if (need !== undefined) this.#begin('revocation', node, () => this.#revoke(node, need));
     if (isLimiting === true)
-      this.#begin('annotating CPU-limited tasks', node, () => this.#noteLimits(node));
+      this.#begin('annotating CPU-limited tasks', node, () => this.#annotateThrottled(node));
     return { borrowers: this.borrowersOn(node) };
   }
 
@@ -93,8 +87,9 @@ export class Revoker {
   }
 
   /**
-   * Evicts one borrower from a full node. Skips the first report after an eviction, which still counts
-   * the evicted Pod. Skips a new leader's first report too, as the former leader may just have evicted.
+   * Evicts one borrower from a node that reports no idle CPU. A report is an average since the one
+   * before, so the first after an eviction still counts the evicted Pod, and is skipped. So is the
+   * first that a new leader gets, because the former leader may just have evicted a Pod.
    */
   relieve(node: string): void {
     const { world, usage } = this.#options;
@@ -123,18 +118,17 @@ export class Revoker {
   }
 
   /**
-   * Annotates the node's revocable tasks as CPU-limited, if they have a health check. A task may
-   * fail its health check for lack of CPU. The annotation keeps that failure from counting as a
-   * task failure.
+   * While the actuator throttles borrowers (`isLimiting`), they may fail their health checks for
+   * lack of CPU. This annotates those of Mezzo's jobs, so that it does not count as their failure.
    */
-  async #noteLimits(node: string): Promise<void> {
+  async #annotateThrottled(node: string): Promise<void> {
     const { kube, clock } = this.#options;
     const annotations = { [ANNOTATION.cpuLimited]: isoTime(clock.nowMs()) };
-    const checked = this.#borrowingOn(node).filter(({ pod, jobKey }) => {
+    const unannotated = this.#borrowingOn(node).filter(({ pod, jobKey }) => {
       const isNoted = pod.metadata.annotations?.[ANNOTATION.cpuLimited] !== undefined;
       return jobKey !== undefined && pod.guest === undefined && hasHealthCheck(pod) && !isNoted;
     });
-    await tryEach(checked, async ({ pod }) => {
+    await tryEach(unannotated, async ({ pod }) => {
       const { uid, resourceVersion } = pod.metadata;
       // `resourceVersion` makes the patch fail if the Pod has changed, so a task that has just
       // ended is never annotated. The actuator's next report retries a failed patch.
@@ -224,10 +218,7 @@ export class Revoker {
     return note;
   }
 
-  /**
-   * Evicts the task. On a conflict, retries with the latest version of the Pod. The retry matters
-   * because the failed attempt may already have recorded the eviction in the task's job.
-   */
+  /** Retries on a conflict, because the failed try may have recorded the eviction in the job. */
   async #evictWithRetry(task: TaskView, cause: Cause): Promise<KillOutcome> {
     const { world, clock } = this.#options;
     const { namespace = '', name, uid } = task.pod.metadata;
@@ -261,6 +252,7 @@ export class Revoker {
       why,
       nowMs,
       ...(lack === 'memory' ? { graceSeconds: Math.min(own, MEMORY_GRACE_SECONDS) } : {}),
+      // The eviction is called off if the node has idle CPU again.
       isWithdrawn: () => lack === 'idleCpu' && !usage.latest(task.agent)?.isFull,
       onAllowed: () => {
         this.#chosen.add(task.pod);
