@@ -24,10 +24,7 @@ const ANSWER = 'mezzo.dev/answer';
 export const isRefusal = ({ metadata }: PodSetObject): boolean =>
   metadata.labels?.[REFUSES] !== undefined;
 
-/**
- * Returns the refusal for a Pod's controller; undefined for a Pod without one. The controller owns
- * the refusal, so Kubernetes deletes the two together.
- */
+/** Builds the refusal for a Pod's controller, if it has one. It is deleted with the controller. */
 export function refusalFor(pod: GuestPod, answer: string): PodSetObject | undefined {
   const owner = controllerOf(pod);
   if (owner === undefined) return undefined;

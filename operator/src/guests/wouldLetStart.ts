@@ -17,8 +17,8 @@ export interface StartOptions extends Pick<GuestTools, 'world'> {
 const NONE_STOPPED = [] as const;
 
 /**
- * Whether the eviction of a gang's placed members would let something start that cannot start now: a
- * waiting task, the minimum of another gang, or this gang as a whole in any pool or topology domain.
+ * A gang has `placed` members, but too few to run. True if their eviction would let something start
+ * that cannot now: a waiting task, another gang, or this whole gang in any pool or topology domain.
  */
 export function wouldLetStart({ world, preemption }: StartOptions, placed: readonly GuestPod[]) {
   const stopped = placed.map(taskViewOf);
@@ -32,6 +32,8 @@ export function wouldLetStart({ world, preemption }: StartOptions, placed: reado
     const group = { ...needsOf(pod).group, ...guestRulesOf(pod) };
     return { ...waiting, group: gang ? { ...group, gang: gangOfMember(gang, pod) } : group };
   };
+  // A contender is a waiting group or gang for which no room is being made yet. If it is this gang,
+  // the replacements of the evicted members would need room together with its waiting members.
   return preemption.contenders().some(({ tasks }) => {
     const isSameGang = tasks[0].group.jobKey === stopped[0]?.jobKey;
     const afterEviction = isSameGang

@@ -65,7 +65,7 @@ export const quotaLedgerAt = memoize(({ snapshot, promises = NO_PROMISES }: Gath
   ledgerFor(snapshot, promises, holdsIn(snapshot)),
 );
 
-/** Leaves out the promises to holds. It is for a model that has placed their tasks, and so counts them. */
+/** Like `quotaLedgerAt`, without the promises to holds. The caller counts their tasks itself. */
 export function ledgerWithoutHolds(gathered: GatheredSnapshot): QuotaLedger {
   const { snapshot, promises = NO_PROMISES } = gathered;
   const starts = quotaLedgerAt(gathered).filter(({ kind }) => kind === 'start');

@@ -39,10 +39,7 @@ export function budgetOfPod(sources: Sources, { metadata }: Pod): Pod['budget'] 
 export const blockingBudgets = ({ budgets }: Sources, namespace: string) =>
   budgets.byIndex(USER_BUDGETS, namespace).filter((budget) => !allowsEverything(budget));
 
-/**
- * Sets `protectedBy` if a PodDisruptionBudget protects the Pods of a preemptible group. The group
- * then may not borrow room (see `mayBorrow`).
- */
+/** Sets `protectedBy` if a budget protects a preemptible group, which then may not borrow room. */
 export function withBudget(world: Sources, group: TaskGroup): TaskGroup {
   const { namespace } = parseJobKey(group.jobKey);
   if (group.tier !== 'preemptible' || world.budgets.byIndex(USER_BUDGETS, namespace).length === 0)

@@ -57,10 +57,7 @@ export interface ChargedTask extends TierTask, Location {
   readonly reserved?: Resources;
 }
 
-/**
- * Returns the resources that a task uses outside of reservations. Only these are charged to its
- * role, because a reservation is already charged in full.
- */
+/** A role pays only for this part of a task, because a reservation is already charged in full. */
 export const unreserved = ({
   resources,
   reserved,
@@ -72,10 +69,7 @@ export const usesUnreserved = (
   name: string,
 ): boolean => amountOf(resources, name) > amountOf(reserved, name);
 
-/**
- * True if the task may use another role's guaranteed room. A task may do so only if Mezzo can evict
- * it to reclaim the room.
- */
+/** A task may use another role's guaranteed room only if Mezzo can evict it to reclaim that. */
 export const mayBorrow = ({
   tier,
   protectedBy,
@@ -148,7 +142,7 @@ export const promisesToHolder = memoize((use: QuotaUse) =>
   use.kept.filter(({ jobKey }) => jobKey === use.holder),
 );
 
-/** Changes the sums of the whole cluster, and in the same way those of some pools. */
+/** Applies `change` to the whole cluster's sums, and to each pool in `names` that has a Quota. */
 function changeSums(
   use: QuotaUse,
   names: readonly (string | undefined)[],

@@ -11,10 +11,7 @@ import type { TaskView } from '../tasks/taskView.ts';
 export interface Refusal {
   /** The reason that the kubelet reported, or `NotBound`. */
   readonly reason: string;
-  /**
-   * True if the refusal is recent. No task of the job may then use the agent. If the refusal is
-   * older, the job uses the agent only if no other agent fits.
-   */
+  /** If true, no task of the job may use the agent. Later it may, if no other agent fits. */
   readonly isFresh: boolean;
 }
 
@@ -63,6 +60,7 @@ export function withoutHopeless(
       .filter((task) => isOfTemplate(reasonOf(task)))
       .map((task) => `${task.instance}-${task.generation}`),
   );
+  // A slot has the generation of its next task, so the refused task had the one before.
   return slots.filter(
     ({ flaps, instance, generation }) =>
       flaps < MAX_REFUSALS || !hopeless.has(`${instance}-${generation - 1}`),

@@ -38,10 +38,9 @@ export interface OwnerFacts extends ReadOwner {
 /**
  * Returns a function that gives the owner's settings for each of its Pods.
  *
- * Guarantees: an edit of the owner changes only work that has not started. While one member of a
- * gang runs, the members that come later keep its role, priority and size. In a new queue they
- * would wait for members that never come. For the same reason, no gang forms beside Pods that
- * started alone.
+ * An edit of the owner changes only work that has not started. While one member of a gang runs,
+ * later members keep its role and priority (`started`) and its size. In a new queue they would wait
+ * for members that never come. For the same reason, no gang forms beside Pods that started alone.
  */
 export function decideOwnerTerms(facts: OwnerFacts): (pod: Pod) => OwnerTerms {
   const { owner, object, above, describesGangs, hasQueues } = facts;
@@ -74,7 +73,7 @@ export function decideOwnerTerms(facts: OwnerFacts): (pod: Pod) => OwnerTerms {
     const started = admission && { role: admission.role, priority: admission.priority };
     if (gangsWithLonePods.has(name)) return { ...shared, started };
     const terms = { ...shared, started, member: memberOf(pod) };
-    // Only the size of a Job's gang is derived here.
+    // `gangSize` is only for a batch Job. Other owners describe their gangs in `member`.
     if (jobProgress === undefined) return { ...terms, gangSize: undefined };
     const gangSize = admission
       ? sizeOfRunningGang(admission.gangSize, jobProgress)

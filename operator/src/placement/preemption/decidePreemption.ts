@@ -22,10 +22,7 @@ import type { PreemptionState } from './state.ts';
 /** The agent on which one waiting task can run, and what must happen before it starts there. */
 export interface PreemptionPlan extends Delay {
   readonly agent: AllocatorAgent;
-  /**
-   * The tasks to evict. If a quota or a Pod rule blocks the waiting task, the victims may be on
-   * other agents than `agent`.
-   */
+  /** The tasks to evict. They may be on other agents, if a quota or a Pod rule is in the way. */
   readonly victims: readonly TaskView[];
   /** The `EVICTION_RULES` that allow these victims, and the name under which the status records them. */
   readonly rules: readonly EvictionRule[];
@@ -42,7 +39,7 @@ export interface Decision extends Pick<Drafted, 'changesAtMs'> {
   readonly plans: readonly PreemptionPlan[];
   /** Why a task gets no room. Set only if the search failed for a task. */
   readonly noPlan: NoPlan | undefined;
-  /** Set in a preview whose plans need the room of holds that would yield. */
+  /** Set in a preview whose plans would take room that is held for other waiting tasks. */
   readonly takesHeldRoom?: boolean;
 }
 
@@ -54,9 +51,9 @@ export interface Decision extends Pick<Drafted, 'changesAtMs'> {
  * 2. Take the tasks one by one (`draftRoom`). Use free room if an agent has some. Otherwise search
  *    the most promising agents for victims (`searchAgents`, `searchVictims`), and choose the agent
  *    whose victims cause the least damage (`VictimOrder`). The members of a gang get room all
- *    together or not at all (`draftGang`). If no task gets room, one may still reclaim a guarantee
- *    that lower priorities of its role use (`draftOverLowerPriorities`). A guarantee waits for
- *    young borrowed tasks before it takes tasks within a fair share (`draftOrWait`).
+ *    together or not at all (`wanted.whole`, `draftGang`). If no task gets room, one may still
+ *    reclaim a guarantee that lower priorities of its role use (`draftOverLowerPriorities`). A
+ *    guarantee waits for young borrowed tasks before it takes any in a fair share (`draftOrWait`).
  * 3. Spare a victim if the plans for later tasks free enough room without it (`spareVictims`).
  * 4. If the victims take a gang below its minimum, add its other members to the victims.
  * 5. Work out what each task must wait for: victims, other terminating tasks, or rescinded offers.
@@ -104,6 +101,7 @@ export function decidePreemption(
   const planned = drafts.map((each) => planOf(forecast, each, rulesByVictim));
   const quotaRole = contestedQuota(forecast, group, planned);
   const plans = planned.map((plan) => ({ ...plan, quotaRole }));
+  // `forget` drops only a group's cached inputs of the fit checks. The placed tasks stay.
   forecast.forget(group);
   for (const batch of wanted.whole?.batches ?? []) forecast.forget(batch.group);
   return { plans, noPlan, changesAtMs };
@@ -120,9 +118,9 @@ export function wouldEvict(state: PreemptionState, group: TaskGroup, wanted: Wan
 }
 
 /**
- * Returns drafts with which a gang can start now, whatever the answers to the awaited offers are.
- * Offered room counts as free, so the usual search may prefer it, and the gang would wait needlessly.
- * Other tasks need no such step, because they take free room in their turns.
+ * Looks for room in which a gang can start now, without victims and without the room of the offers
+ * whose answers it awaits. The usual search counts offered room as free and may prefer it, so the
+ * gang would wait needlessly. Other tasks take free room in their turns, and need no such step.
  */
 function draftBesideOffers(
   state: PreemptionState,

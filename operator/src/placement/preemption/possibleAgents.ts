@@ -45,10 +45,7 @@ export function nodeRulesKey(group: TaskGroup): string {
 export class PossibleAgents {
   readonly #entries = new BoundedMap<string, Entry>(MAX_ENTRIES);
 
-  /**
-   * Empties the cache. Call it when the labels or taints of a node change. The cache cannot notice
-   * such a change by itself, because the agent object may stay the same.
-   */
+  /** Call it when a node's labels or taints change, because its agent object may stay the same. */
   clear(): void {
     this.#entries.clear();
   }

@@ -12,16 +12,17 @@ export interface Said {
 }
 
 /**
- * Says why preemption has no plan, without repeating the report. That preemption would not help is
- * worth a sentence only if it reveals a further obstacle, or if agents lack resources, because only
- * then does a reader expect an eviction. A job that no agent's taints allow gets no note.
+ * Says why preemption has no plan, without repeating the report. What it says depends on the kind:
+ * - `blocked`, `waiting`: the victims are protected for now, or a gang waits. That is always said.
+ * - `noAgent`: not even an empty agent would do. Said only beside a limit, or for too large a task.
+ * - `noVictims`: the possible victims make too little room. Said only if it reveals a further
+ *   obstacle, or if agents lack resources, because only then does a user expect an eviction.
  */
 export function noteOnPreemption(noPlan: NoPlan, said: Said): readonly WaitCause[] {
   const { kind, causes, briefly } = noPlan;
   if (briefly !== undefined) return briefly;
   if (kind === 'blocked' || kind === 'waiting') return causes;
   if (kind === 'noAgent') return said.isAtLimit || said.exceedsAllowed ? causes : [];
-  // The kind is `noVictims`: the possible victims would not make enough room.
   const obstacles = causes.flatMap((cause) =>
     cause.code === 'ObstaclesRemain' ? cause.obstacles : [],
   );
@@ -43,6 +44,7 @@ function isNamed({ veto, count, limit, maxVictims }: RefusingNodes, said: Said):
   );
 }
 
+/** `nearest`, the node that comes closest to fitting, is set only if resources are missing. */
 const lacksResources = (cause: WaitCause): boolean =>
   (cause.code === 'NodesRefuse' && cause.nearest !== undefined) ||
   (cause.code === 'OwnNodeRefuses' && cause.lacks !== undefined);

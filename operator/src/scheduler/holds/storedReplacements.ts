@@ -1,7 +1,5 @@
-/**
- * The Pod of a deleted guest may disappear before its successor runs. So Mezzo records the guest in
- * the PodSet's `status.successors`, where a new leader finds it.
- */
+// The Pod of a deleted guest may disappear before its successor runs. So Mezzo records the guest in
+// the PodSet's `status.successors`, where a new leader finds it.
 
 import type { z } from 'zod';
 import { type Guest, type GuestGang, podSetKeyOf } from '../../../../common/model/guest.ts';
@@ -49,6 +47,7 @@ export const revisionOf = ({ metadata }: Pick<OldTask['pod'], 'metadata'>): stri
   metadata.labels?.[POD_TEMPLATE_HASH] ??
   metadata.labels?.[ROLLOUT_HASH];
 
+/** Returns the API group of the old task's controller, such as `apps`. */
 export const ownerGroupOf = (old: Pick<OldTask, 'pod' | 'stored'> | undefined) =>
   old?.stored?.ownerGroup ?? (old && controllerOf(old.pod)?.apiVersion.split('/')[0]);
 
@@ -82,6 +81,7 @@ export function isProtected(old: OldTask, all: readonly DisruptionBudget[]): boo
   return budgets.length > 1 || budgets.some(({ status }) => !status?.disruptionsAllowed);
 }
 
+/** Returns the record of an old task. `hasLapsed` means that others may have taken its quota. */
 export const storedSuccessorOf = (
   {
     old,
@@ -109,9 +109,8 @@ export const storedSuccessorOf = (
 });
 
 /**
- * Returns the old tasks that a PodSet records. Each counts as ended at `quotaKeptSince`. If its
- * quota is no longer kept, it counts as ended at time 0, so that any start since then may have
- * taken it.
+ * Returns the old tasks that a PodSet records. Each counts as ended at `quotaKeptSince`, or at time
+ * 0 if its quota is no longer kept, so that any task that has started may have taken that quota.
  */
 export function oldTasksIn({ metadata, spec, status }: PodSetObject) {
   const { namespace = '', name: set } = metadata;

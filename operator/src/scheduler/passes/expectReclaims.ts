@@ -49,7 +49,7 @@ export async function expectReclaims(tools: PlanTools, pass: Pass, failed: reado
 }
 
 /**
- * Predicts where the victims of a rollout will return. The extra Pod that a rollout starts beyond its
+ * Predicts where the victims of a rollout will return. A rollout's extra (*surge*) Pod beyond its
  * replicas needs its victim's room only until an old Pod ends. The victim's replacement may then
  * reclaim, but its Job takes 10 s to create it. Call this before the plan takes effect.
  *

@@ -34,7 +34,8 @@ type FoundRoom = ReturnType<typeof searchRoom>;
 
 /**
  * Searches for room for one waiting group, records the outcome, and begins to store the plans.
- * Input: `version` is that of the cluster when the pass began.
+ * `version` is that of the cluster when the pass began. A *contender* is a waiting group, and
+ * `pass.latest` returns its present form, or undefined if it needs room no longer.
  */
 export async function searchForGroup(
   parts: SearchParts,
@@ -51,7 +52,8 @@ export async function searchForGroup(
   // A gang's unfinished preemptions are useless if the search finds no room for the other members.
   const isGangStuck = isGang && noPlan !== undefined;
   const useless = isGangStuck ? openPreemptions(tools.workloads, group.jobKey) : [];
-  // A write must rest on current data, so a search on older data is repeated first.
+  // A pass lets other work run now and then, but keeps its cached state. A write must rest on
+  // current data, so a search on older data is repeated first.
   const mustWrite = toStore.length > 0 || useless.length > 0;
   if (mustWrite && found.usedOldData) {
     if (pass.isSliceOver) await pass.yield();
@@ -99,7 +101,10 @@ function maybeSearch({ tools, outcomes, order }: SearchParts, pass: Pass, conten
   return isPaused && found.roomPlan.plans.length === 0 ? undefined : { ...found, usedOldData };
 }
 
-/** A search leaves its plans in the forecast. Tells the pass how far it can still trust that. */
+/**
+ * A search leaves its plans in the pass's cached forecast. A dropped state is read again for the
+ * next search. An aged one still serves searches, but is read again before a write.
+ */
 function expireState(pass: Pass, { tier }: TaskGroup, { roomPlan }: FoundRoom): void {
   const { due: toStore, plans, hasChangedState } = roomPlan;
   if (toStore.length > 0 || hasChangedState) pass.dropState();
@@ -118,6 +123,7 @@ async function commit(
   const onStored = async (): Promise<void> => {
     releaseTakenRoom(tools, contender.tasks[0].group.jobKey, roomPlan);
     if (isWhole) tools.scheduler.nextInLine.noteHolds(() => tools.holds.list());
+    // `displace` is set if the plans take room that was held for others. It clears those holds.
     await displace?.(roomPlan.plans.map(({ agent }) => agent.id));
   };
   if (planned[0]) expectReturns(tools, planned[0]);

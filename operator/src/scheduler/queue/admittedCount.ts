@@ -32,7 +32,11 @@ export class AdmissionCheck {
     this.#cache = new DryRunCache<Answer>(options.clock, DRY_RUN_USES.preemption);
   }
 
-  /** See `WorkloadScheduler.admittedCount`. */
+  /**
+   * Returns how many of `tasks`, which share a template, would be admitted, or 0 if the answer is
+   * late. `alreadyPlanned` other tasks have a hold but no Pod yet, and count first: if 5 Pods would
+   * be admitted and 3 are planned, the result is at most 2.
+   */
   async count(
     workload: Workload,
     tasks: readonly PendingTask[],
@@ -47,6 +51,7 @@ export class AdmissionCheck {
     // An earlier check may have answered after its caller had stopped waiting.
     const lateCount = countOf(this.#cache.takeLate(key)?.pods);
     if (lateCount > 0) return lateCount;
+    // A recent refusal saves the dry run, unless it left room for more than the planned Pods.
     const refusal = this.#cache.fresh(key)?.answer;
     if (refusal !== undefined && refusal.pods <= alreadyPlanned) return 0;
     const { namespace = '' } = workload.object.metadata;
@@ -58,10 +63,11 @@ export class AdmissionCheck {
 
   async #check(workload: Workload, asked: Asked): Promise<Answer> {
     const key = keyOf(workload, asked.demand.templateHash);
-    const before = this.#cache.lastFailure(key)?.answer.fault.message;
+    const formerMessage = this.#cache.lastFailure(key)?.answer.fault.message;
     const answer = decideAnswer(await gatherAdmission(this.#options, workload, asked), asked);
     this.#cache.set(key, answer);
-    if (this.#cache.lastFailure(key)?.answer.fault.message !== before) workload.requestReport();
+    if (this.#cache.lastFailure(key)?.answer.fault.message !== formerMessage)
+      workload.requestReport();
     return answer;
   }
 

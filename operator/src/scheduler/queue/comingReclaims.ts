@@ -10,10 +10,7 @@ export interface ComingReclaim {
   readonly afterMs: number;
   /** The key of the waiting group. Unset for an evicted task, whose replacement may not exist yet. */
   readonly queue?: string;
-  /**
-   * What the role of an evicted task will be entitled to. No entitlement counts it until it is
-   * pending again.
-   */
+  /** What an evicted task's role will be owed. Shares count the task only once it is pending. */
   readonly levels?: readonly Level[];
 }
 

@@ -11,15 +11,15 @@ import type { PlanTools } from '../planTools.ts';
 import { isReady } from './gatherMovers.ts';
 import { maySafelyStop } from './reviewMoves.ts';
 
-/** How long the new place stays held for a replacement after all moved tasks have ended. */
+/** How long the new place stays held for a replacement after all old tasks have ended. */
 const REPLACEMENT_MS = 60_000;
 
 /** `moves` is unset if moves are turned off. */
 type Tools = PlanTools & { readonly moves?: object | undefined };
 
 /**
- * Takes the next step of a move for an instance of `waiter`, and returns the record to store.
- * `placedOn` is set once that instance has an agent. The phases are those of a preemption:
+ * Takes the next step in moving running (*old*) tasks out of the way of an instance of `waiter`.
+ * Returns the record to store. `placedOn` is set once that instance has an agent. The phases are:
  * - `Intended`: the replacements are prepared. Only `reviewMoves` advances the record from here.
  * - `Evicting`: this function stops each old task as soon as that is safe.
  * - `Held`: the old tasks have ended, and their room waits for the instance.
@@ -54,7 +54,8 @@ export async function stepMove(
   if (phase === 'Intended') return wouldEnd ? next : record;
 
   // The new places of the moved tasks are held only while the record is open. So it stays open for
-  // a while after the old tasks have stopped, even if the waiter needs it no more.
+  // up to `REPLACEMENT_MS`, even if the waiter needs it no more. That time counts from
+  // `graceDeadline`, which is set here to the moment when no old task is left.
   const becomesHeld = oldTasks.length === 0 && phase !== 'Held';
   const keptOpen: Preemption = becomesHeld
     ? { ...record, phase: 'Held', graceDeadline: isoTime(nowMs) }
@@ -96,6 +97,7 @@ async function stopTask(tools: Tools, { waiter, record, move }: OpenMove, task: 
   const workload = workloads.get(move.job);
   const to = newTaskOf(tools.world, move)?.agent ?? move.to;
   const title = waiter.titleOf?.(record.instance) ?? waiter.key;
+  // Keep kube-scheduler out of the room that comes free, and out of the replacement's room.
   for (const agent of [record.agent, move.to]) await protectHolds?.(agent);
   const outcome = await killTask(tools, task, {
     cause: 'move',
