@@ -59,10 +59,7 @@ export const REVOCABLE_MAX_AGE_MS = 120_000;
 export const SILENT_REASONS = ['NodeAgentSilent', 'UsageNotReported'] as const;
 export type SilentReason = (typeof SILENT_REASONS)[number];
 
-/**
- * Whether a timestamp is recent. A timestamp far in the future (clock skew) is not recent.
- * Otherwise it would stay valid long after the node agent has stopped.
- */
+/** A time far in the future is not recent, or clock skew could keep a dead estimate valid. */
 export const isRecent = (observedMs: number, nowMs: number): boolean =>
   Math.abs(nowMs - observedMs) <= REVOCABLE_MAX_AGE_MS;
 
@@ -70,8 +67,9 @@ export const isRecent = (observedMs: number, nowMs: number): boolean =>
 const NOT_OFFERED: ReadonlySet<string> = new Set(['pods', REVOCABLE_CPU, REVOCABLE_MEMORY]);
 
 /**
- * Returns the allocator's view of a node. Its capacity is the node's allocatable resources minus
- * the requests of non-Mezzo Pods and of lost tasks.
+ * Returns the allocator's view of a node. Its `total` is the node's capacity minus what no role can
+ * get: the use by non-Mezzo Pods, room held for DaemonSet Pods, tasks lost with the node, and idle
+ * paused devices. Frameworks are not offered the resources that `onlyForJobs` names.
  */
 export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
   const id = agentId(input.node.metadata.name);
@@ -157,7 +155,8 @@ function splitReservations(
   const split = { total, reservations: inEffect, suspendedReservations: suspended };
   const isClosedToAll = isClosed && !isTolerable(nodeFault(node, agent));
   if (isClosedToAll) return split;
-  // Take the idle room of suspended reservations out of the total, or other roles would fill it.
+  // Some tasks can start here, if only by tolerating taints. Take the idle room of suspended
+  // reservations out of the total, or the tasks of other roles would fill it.
   const idleInEffect = idleIn(inEffect, tasks);
   const withheld = suspended
     .filter(({ volume }) => volume === undefined)
@@ -232,10 +231,7 @@ export function attributesOf(node: Node, agent: AgentObject | undefined): Record
   return attributes;
 }
 
-/**
- * Checks whether a task with these tolerations can start on the node. Returns the CamelCase reason
- * if it cannot, and undefined if it can.
- */
+/** Returns why a task with these tolerations cannot start on the node, or undefined if it can. */
 export function nodeFault(
   node: Node,
   agent: AgentObject | undefined,

@@ -24,7 +24,7 @@ type Roles = RoleTable['roleOf'];
 
 export type RoleSources = Pick<World, 'namespaces' | 'roles' | 'quotas'>;
 
-/** Reads the Role objects in effect, by path. */
+/** Reads the Role objects by path, including the stand-ins for deleted ones (see below). */
 export const gatherRoles = (world: Pick<World, 'roles' | 'quotas'>): Roles =>
   gatherRoleTable(world).roleOf;
 
@@ -59,7 +59,8 @@ export const accessChanges = (world: RoleSources): Source<AccessChange> => ({
       );
     };
     const seeNamespace = (event: CacheEvent<KubeObject>): void => {
-      // A Namespace that names a role closes it to other namespaces. `claimOf` returns that role.
+      // A Namespace that names a role closes it to others, and `claimOf` returns that role.
+      // The namespace of a Stage closes none, so only `isNamedRoleChange` sees its change.
       const [before, after] = versionsIn(event).map(claimOf);
       if (before === after && !isNamedRoleChange(event)) return;
       const { name } = event.object.metadata;

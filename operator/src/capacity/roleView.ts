@@ -20,7 +20,7 @@ export interface RoleView extends Sums {
   readonly saves: Resources;
   /** The part of the cluster due to the role and its sub-roles. Only the leader knows it. */
   readonly entitlement?: Resources;
-  /** Resources that their tasks hold beyond the entitlement. */
+  /** Resources that the role and its sub-roles hold beyond the entitlement. */
   readonly borrowed?: Resources;
   /** Absent unless the role's level has a half-life. Only the leader knows it. */
   readonly pastUse?: readonly (PastShare & { readonly pool: string })[];

@@ -20,7 +20,7 @@ interface NodeReport {
   readonly isFull: boolean;
   /** True if this process has received no earlier report of the node. */
   readonly isFirst: boolean;
-  /** The row of each reported Pod, if the Pod is cached and on this node. */
+  /** The row of each reported Pod, if cached on this node. `measure` sets or clears its usage. */
   rows: readonly (PodRow | undefined)[];
 }
 

@@ -42,8 +42,8 @@ const CHECK_MS = 2_000;
 
 /**
  * Mezzo has admitted a guest and keeps room for it on one node, but the Pod is not bound yet.
- * Decides what becomes of that room. Returns undefined if there is nothing to decide. The first
- * rule wins.
+ * Decides what becomes of that room. Returns undefined if the Pod is bound, has left its node
+ * already (`NO_AGENT`), or is not marked as unschedulable by kube-scheduler.
  */
 export function decideUnbound(pod: GuestPod, facts: UnboundFacts): UnboundStep | undefined {
   const { nowMs } = facts;

@@ -23,7 +23,7 @@ const noRetriesByGang = ({ guest }: Pod) => guest?.reading?.member?.hasNoRetries
 const isOfJobOrGang = (pod: Pod): boolean =>
   pod.guest !== undefined &&
   (noRetriesByGang(pod) !== undefined || controllerOf(pod)?.kind === BATCH_JOBS.kind);
-/** `isEvictable` implies a node, also for a Pod that Mezzo has not admitted. */
+/** True for such a Pod while it lives on a node. Only a guest with a node is `isEvictable`. */
 const isPlaced = (pod: Pod): boolean =>
   isOfJobOrGang(pod) &&
   isLive(pod) &&
@@ -42,7 +42,7 @@ export function createRetryReader({ world, kube, workloads }: Options): Controll
     const { uid = '' } = controllerOf(pod) ?? {};
     const known = byJobUid.get(uid);
     const job = known === undefined ? await readJobOf(kube, pod) : undefined;
-    workloads.noteJob(pod, job);
+    workloads.noteJob(pod, job); // Does nothing without a `job`.
     const answer = known ?? forbidsRetries(job?.spec);
     byJobUid.set(uid, answer);
     return answer;

@@ -79,6 +79,7 @@ export function decideReplaceable<Task extends ExistingTask>(
         replaced: old.resources,
         replacedOn: old.agent,
       }));
+  // Stop nothing if the successor would not fit even on an empty agent.
   if (exceedsAllowedAgents(simulation, group))
     return {
       tasks: [],
@@ -124,7 +125,10 @@ function simulateUpdate<Task extends ExistingTask>(
   return { simulation, group, successorOf, charged, placeSuccessor };
 }
 
-/** Step 1. `isQuotaOwed` is true if the successor of an ended task gets neither room nor quota. */
+/**
+ * Step 1. `setQuotaAside` charges a successor without giving it an agent, if the quota allows that.
+ * `isQuotaOwed` is true if the successor of an ended task gets neither room nor quota.
+ */
 function placeEarlierSuccessors<Task extends ExistingTask>(
   { simulation, group, successorOf, charged, placeSuccessor }: SimulatedUpdate<Task>,
   { leaving, owed }: ReplaceableInput<Task>,
@@ -133,7 +137,7 @@ function placeEarlierSuccessors<Task extends ExistingTask>(
   for (const old of leaving) {
     simulation.remove(charged(old));
     if (placeSuccessor(old) !== undefined) continue;
-    simulation.undo();
+    simulation.undo(); // Puts the old task back.
     const successor = successorOf(old);
     simulation.setQuotaAside(successor, poolsOf(successor), charged(old));
   }
@@ -187,9 +191,8 @@ function chooseCandidates<Task extends ExistingTask>(
 }
 
 /**
- * Explains why an update waits: an instance was stopped earlier, and its successor still lacks
- * quota. A hold may protect only part of the quota for that successor. So the update replaces no
- * other task with a larger one, or with one in another pool, which would take the remaining quota.
+ * The successor of a task that was stopped earlier still lacks quota, and its hold may protect only
+ * a part. A larger successor, or one in another role or pool, would take the rest, so it waits.
  */
 const QUOTA_IS_OWED = 'the quota that is left is kept for an instance that was stopped earlier';
 
@@ -201,9 +204,8 @@ function isOpenTo(simulation: Simulation, agent: AgentId, group: TaskGroup): boo
 }
 
 /**
- * Explains why a successor does not fit. If the cause is a limit, the message adds that its figures
- * leave out the old task. The simulation has removed that task, so the figures are lower than those
- * in the Quota's status.
+ * Explains why a successor does not fit. At a limit (only such a veto has `causes`), it adds that
+ * the figures leave out the old task, which makes them lower than those in the Quota's status.
  */
 function whyNoRoom(simulation: Simulation, group: TaskGroup): string {
   const summary = describeWait(decidePendingReport(simulation, group).causes);
@@ -233,7 +235,7 @@ function successorPlacer(simulation: Simulation, group: TaskGroup, hasEvicted: b
       if (failedCheck(host, context) !== undefined) return false;
       const veto = quotaVeto(simulation.quota, requestOn(host, successor));
       isRefusedByPool ||= veto?.pool !== undefined;
-      // The search that chose the victims has already checked the guarantees.
+      // If the update has preempted, the search for its victims has checked the guarantees.
       return veto === undefined || (hasEvicted && veto.code === 'HeldForGuarantee');
     };
     const own = old && simulation.hostOn(old.agent);

@@ -45,16 +45,16 @@ export function wouldBeReclaimed(
   const wouldBorrow = books?.in(pool).exceeds(books.classOfWaiting(group), 'entitled');
   if (!wouldBorrow) return false;
   const ending = lazy(mayEndFirst);
-  /** Leaves the forecast as it was. */
+  /** `toggle` removes the rival's ending tasks from the forecast, and `undo` puts them back. */
   const couldReclaim = (rival: TaskGroup): boolean => {
     if (rival.role === role) return false;
     forecast.visits += 1;
     const ended = ending().filter((task) => task.role === rival.role);
     for (const task of ended) forecast.toggle(task);
     const rights = rightsAsWhole(state, rival, { pool });
-    const hasClaim = rights.taker !== undefined;
+    const hasRightToReclaim = rights.taker !== undefined;
     const mayReclaim =
-      hasClaim &&
+      hasRightToReclaim &&
       rights.mayDisplace(instance, { hasBurst }) &&
       canRun(rival, (task) => !forecast.isGone(task));
     for (const _task of ended) forecast.undo();

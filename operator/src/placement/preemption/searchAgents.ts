@@ -26,10 +26,7 @@ interface Found {
 /** The obstacles that no choice of victims removed, each with the number of agents that it ruled out. */
 export type Failures = Map<string, { readonly failure: Refusal; agents: number }>;
 
-/**
- * Finds the agent where making room for one waiting task causes the least `Damage`. If no agent can
- * take the task, returns the obstacles instead.
- */
+/** Finds the agent where room for one waiting task causes the least `Damage`, or the obstacles. */
 export function searchAgents(candidates: Candidates): Found | Failures {
   const { forecast } = candidates;
   const free = candidates.freeAgent();
@@ -61,6 +58,7 @@ export function searchAgents(candidates: Candidates): Found | Failures {
     });
     if (result.best !== undefined) best = { agent, ...result.best };
     if (best !== undefined || result.deadEnd === undefined) continue;
+    // A *dead end* is an obstacle that no victims could remove. The caller reads the last one.
     candidates.deadEnd = result.deadEnd;
     fail(result.deadEnd);
     shared.note(result.deadEnd, agent);

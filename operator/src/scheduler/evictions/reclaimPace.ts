@@ -21,7 +21,7 @@ export class ReclaimPace {
     this.#clock = clock;
   }
 
-  /** Returns how many more of the cluster's `tasks` may be reclaimed now. */
+  /** Returns how many more tasks may be reclaimed now. `tasks` counts all in the cluster. */
   left(tasks: number): number {
     if (this.awaitsDemand()) return 0;
     this.#recent = this.#recent.filter(({ atMs }) => this.#clock.monotonicMs() - atMs < WINDOW_MS);

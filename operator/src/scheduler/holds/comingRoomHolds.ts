@@ -34,6 +34,7 @@ export class ComingRoomHolds implements HoldSource {
     this.#entries.delete(holdKey(target));
   }
 
+  /** Deletes the expired holds, and returns the others. */
   requests(): readonly HoldRequest[] {
     const nowMs = this.#clock.monotonicMs();
     for (const [key, { untilMs }] of this.#entries) if (untilMs <= nowMs) this.#entries.delete(key);
@@ -41,6 +42,7 @@ export class ComingRoomHolds implements HoldSource {
   }
 
   addTo(book: HoldBook): void {
+    // No event reports an expiry, so the book's cache must `poll` the list for changes.
     for (const request of book.table.poll(() => this.requests())) book.add(request);
   }
 }

@@ -13,7 +13,10 @@ import { isOpen, ranOn } from '../records/preemptionRecords.ts';
 import type { Preemption, Workload, Workloads } from '../workload.ts';
 import { moveKey } from './moveHolds.ts';
 
-/** Returns the ids of the holds whose end shows in an open record or in a Pod. */
+/**
+ * Returns the ids of the ended holds of open records. A hold has ended if it is marked, if its task
+ * has run and ended (`ranOn`), or if the moved task's replacement is placed (`newTaskOf`).
+ */
 export const gatherEndedHolds = (world: World, workloads: Workloads): readonly string[] => [
   ...workloads
     .preempting()

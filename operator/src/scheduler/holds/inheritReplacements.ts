@@ -29,8 +29,8 @@ export function inheritReplacements(replacements: Replacements, sources: Replace
     replacements.isOld(pod) ? 'old' : 'others',
   );
   if (old.length + all.entries.size === 0) return;
-  // Read the old Pods first. Each old Pod adds a replacement, and the Pod of its successor must
-  // come later to delete that replacement.
+  // An *old* Pod leaves its room or quota to a successor. `see` adds a replacement for such a Pod,
+  // and deletes it again for the Pod of its successor. So the old Pods must come first.
   for (const pod of [...old.toSorted(byGeneration), ...others]) replacements.see(pod);
   for (const entry of all.list())
     if (mayHaveBeenVictim(world, entry.replacement)) all.delete(entry);
@@ -40,9 +40,8 @@ export function inheritReplacements(replacements: Replacements, sources: Replace
 
 /**
  * Merges the guests' replacements from two sources. A former leader stored some in PodSets. This
- * process observed others before it became leader. An observed replacement has not been checked
- * against the guest's owner yet. So it is kept only if it is recent and its PodSet still has
- * Pods. Such a PodSet will be reconciled soon.
+ * process observed others as a standby, without checking them against the guest's owner. So it
+ * keeps one only if it is recent and its PodSet still has Pods, and will thus be reconciled soon.
  */
 function inheritStored(replacements: Replacements, { world, clock }: ReplacementSources): void {
   const { all, storedKeys } = replacements;
@@ -54,7 +53,7 @@ function inheritStored(replacements: Replacements, { world, clock }: Replacement
   for (const entry of observed) all.delete(entry);
   for (const { replacement } of observed) {
     const { jobKey, old, cause, stoppedMs } = replacement;
-    // A Pod that still exists is read again from the cache.
+    // `inheritReplacements` adds a Pod that still exists again, from the cache.
     if (!isGone(world, old)) continue;
     const { holdMs } = ownerKindOf(old.pod.guest?.owner).succession;
     const isRecent =
@@ -64,7 +63,7 @@ function inheritStored(replacements: Replacements, { world, clock }: Replacement
     if (!isRecent || isStoredEviction) continue;
     all.add(storedKey ? renumbered(replacement, storedKey) : replacement);
   }
-  // The stored records fill the instances that are left.
+  // Each stored record begins a replacement, unless its instance has got an observed one.
   for (const { jobKey, old, cause = '' } of stored)
     if (!all.get({ jobKey, instance: old.instance }))
       replacements.begin({ jobKey, old, successor: old, cause: isCause(cause) ? cause : 'update' });

@@ -21,12 +21,13 @@ export async function askServer(
 ): Promise<{ readonly agreed: readonly PlannedTask[]; readonly refusal?: string | undefined }> {
   const workload = tools.workloads.get(key);
   if (workload === undefined) return { agreed: [] };
-  // The Pods for which the workload already holds room will be created first.
+  // Instances that hold room but do not run yet (`unspent`) will use up the ResourceQuotas first.
   const holds = tools.allocation.unspent(tools.holds.requests().filter(servesInstance));
   const heldCount = holds.filter(({ jobKey }) => jobKey === key).length;
   const tasks = planned.map(({ task }) => task);
   const admittedCount = await tools.scheduler.admittedCount(workload, tasks, heldCount);
   const admitted = planned.slice(0, admittedCount);
+  // The victims in `askedLater` can pass a dry run only once their replacements are ready.
   const victims = admitted.flatMap(({ plan, askedLater }) =>
     plan.victims.filter((victim) => !askedLater?.includes(victim)),
   );

@@ -17,11 +17,12 @@ import type { GatheredState } from './gatherPreemption.ts';
 import type { PlannedTask } from './plan.ts';
 import type { PlanTools } from './planTools.ts';
 
-const roomOf = ({ partial }: GatheredState, task: PendingTask) => partial.get(holdKeyFor(task));
+const partialHoldOf = ({ partial }: GatheredState, task: PendingTask) =>
+  partial.get(holdKeyFor(task));
 
 /** Before the search: shows the partial holds of the tasks as free. Returns true if there were any. */
 export function openOwnRoom(state: GatheredState, tasks: readonly PendingTask[]): boolean {
-  const rooms = tasks.flatMap((task) => roomOf(state, task) ?? []);
+  const rooms = tasks.flatMap((task) => partialHoldOf(state, task) ?? []);
   for (const room of rooms) state.forecast.unplace(room);
   return rooms.length > 0;
 }
@@ -35,7 +36,7 @@ export function inOwnRoom(
   tasks: readonly PendingTask[],
   plans: readonly PreemptionPlan[],
 ): readonly PendingTask[] {
-  const byAgent = Map.groupBy(tasks, (task) => roomOf(state, task)?.agent.id);
+  const byAgent = Map.groupBy(tasks, (task) => partialHoldOf(state, task)?.agent.id);
   const holders: (PendingTask | undefined)[] = [];
   for (const { agent } of plans) holders.push(byAgent.get(agent.id)?.shift());
   const others = tasks.filter((task) => !holders.includes(task));
@@ -48,8 +49,8 @@ export function inOwnRoom(
 }
 
 /**
- * Puts the holds of the tasks without a plan (`unserved`) back, and returns the instances whose hold no
- * longer fits beside the plans. If no plan evicts, no hold has to end, and the result is empty.
+ * Puts the holds of the tasks without a plan (`unserved`) back into the forecast, and returns the
+ * instances whose hold no longer fits or exceeds a limit. Does nothing if no plan evicts.
  */
 export function findTakenRoom(
   state: GatheredState,
@@ -60,7 +61,7 @@ export function findTakenRoom(
   if (due.every(({ plan }) => plan.victims.length === 0)) return [];
   const losers: number[] = [];
   for (const task of unserved) {
-    const room = roomOf(state, task);
+    const room = partialHoldOf(state, task);
     if (room === undefined) continue;
     const { group, agent } = room;
     const host = forecast.hostFor(agent, group);

@@ -51,7 +51,7 @@ export class BlockedWorkloads {
     );
   }
 
-  /** Records a decision about a workload. Returns true if the workload was awaited. */
+  /** Records whether a reconcile has left the workload blocked. Returns true if it was awaited. */
   set(key: string, workload: Workload | undefined): boolean {
     const before = this.#blocked.get(key);
     const after = workload?.blockedTask;
@@ -81,7 +81,7 @@ export class BlockedWorkloads {
     }
   }
 
-  /** Asks for a decision about the task's workload, and keeps its place until then. */
+  /** Has the task's workload reconciled (`requestReport`), and keeps its place until then. */
   await(task: PendingTask, path: string = task.group.role): void {
     const { jobKey } = task.group;
     this.#expire();

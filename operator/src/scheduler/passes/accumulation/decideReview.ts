@@ -31,8 +31,8 @@ export type Review =
 
 /**
  * Decides whether an accumulation keeps its agents (`keep`, with an updated record), tries others
- * (`move`), or stops (`end`). Only the caller returns `scattered`. Progress is checked at the time
- * `record.until`, by comparing the room with `record.baseline`, the room at the last check.
+ * (`move`), or stops (`end`). The caller adds `scattered`, for a gang whose places span domains or
+ * pools. At the time `record.until`, the room is compared with `record.baseline`, its last value.
  */
 export function decideReview(record: StoredAccumulation, facts: ReviewFacts): Review {
   const { nowMs, places, held, startsByMs } = facts;

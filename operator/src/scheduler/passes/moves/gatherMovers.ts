@@ -126,7 +126,8 @@ export async function gatherMovedClaims(
 
 /**
  * Returns functions that say how a task would move for `waiting`, or why it may not.
- * The workloads in `spared`, and those that are part of another move, keep their tasks.
+ * A workload keeps its tasks if it is in another move, or its replacement has failed (`spared`).
+ * `tried` has the uids of the Pods in abandoned moves, which need not rest for `REST_MS`.
  */
 export function gatherMovers(
   { world, workloads, clock, holds }: PlanTools,
