@@ -43,10 +43,7 @@ export interface RoleTable {
   readonly shadowed: ReadonlyMap<string, string>;
 }
 
-/**
- * The default role, for namespaces that were given no roles. It needs no Role object, and has
- * weight 1 and no quota.
- */
+/** The role of namespaces that were given none. Without objects, it has weight 1 and no quota. */
 export const DEFAULT_ROLE: RolePath = rolePath('*');
 
 /**
@@ -137,9 +134,10 @@ function withVersion<T extends Policy>(
   path: RolePath,
   [before, now]: RowChange<T>,
 ): ReadonlyMap<RolePath, T> | undefined {
-  const isDeleted = before?.metadata.deletionTimestamp !== now.metadata.deletionTimestamp;
+  const hasOtherDeletionTime =
+    before?.metadata.deletionTimestamp !== now.metadata.deletionTimestamp;
   const hasOtherAge = before !== undefined && byAge(before, now) !== 0;
-  if (isDeleted || hasOtherAge) return undefined;
+  if (hasOtherDeletionTime || hasOtherAge) return undefined;
   // The object already wins this path, or it is new and the path is free.
   if (winners.get(path) === before) return patched(winners, [path], () => now);
   // A new status of a shadowed object changes nothing.
@@ -224,7 +222,7 @@ export const withoutRefusedLimits = memoize((specs: readonly RoleSpec[]): readon
     : specs,
 );
 
-/** Adds the operator's setting for the top-level roles to the specs of a role table. */
+/** Adds the operator's setting for the top-level roles. They have no parent, so `*` carries it. */
 export const withTopLevelSharing = (
   specs: readonly RoleSpec[],
   topLevelSharing: Sharing | undefined,

@@ -25,7 +25,7 @@ const sizeOf = ({ parts }: GuestGangPlan) => sumOf(parts.map(sizeOfPart));
  * - If the Pods are replicas, which are interchangeable, the smallest ones start.
  * - Otherwise the oldest start, as one may lead the rest. If they can never start, the smallest do.
  *
- * Input: `demandFor` decides which of the given Pods can ask for room.
+ * Input: `gang` is planned with the oldest Pods. `demandFor` decides which Pods can ask for room.
  */
 export function decideStartingMembers(
   facts: GuestGangFacts,

@@ -27,7 +27,7 @@ export class OwnerUsers {
     this.#known = new ExpiringCache(options.clock, MAX_OWNERS);
   }
 
-  /** Returns `Workload.labels` of a PodSet. An owner that cannot be read names no user. */
+  /** Returns the user's label for a PodSet; undefined if none is needed, or the read has failed. */
   async labelsOf(podSet: string): Promise<Workload['labels']> {
     const { world, kube: api } = this.#options;
     const pod = world.pods.byIndex('podSet', podSet).findLast((each) => !hasEnded(each));

@@ -55,7 +55,10 @@ function podsToNotify(pods: readonly GuestPod[]): readonly GuestPod[] {
   return fault !== undefined || tier === 'revocable' ? pods.slice(0, MAX_EQUAL_EVENTS) : pods;
 }
 
-/** Reports in events on the Pods of a PodSet why they do not run. */
+/**
+ * Reports in events on the Pods of a PodSet why they do not run. `events.report` holds back repeats
+ * within a topic, its third argument, and returns the time until the next repeat is due.
+ */
 export class PodSetReports {
   readonly events: PodEvents;
   readonly #options: Options;
@@ -68,16 +71,16 @@ export class PodSetReports {
 
   /**
    * Gives the gated Pods events that say why they wait. Returns the first reason in the form of the
-   * status; undefined if there is none to report yet. `isAsked` means that a user waits for the
-   * answer.
+   * status; undefined if there is none to report yet. A busy cluster delays the first report by
+   * `mergeMs`, unless a user waits for the answer (`isAsked`).
    * Output: `lastsMs` is set if the reason needs no polling. The next event is due after that time.
    */
   reportGated(queue: PodSetQueue, status: PodSetStatus, isAsked: boolean) {
-    const { scheduler, clock, coming, pace } = this.#options;
+    const { scheduler, clock, coming: launchingPods, pace } = this.#options;
     const [oldest] = queue.entries.values();
     if (oldest === undefined) return undefined;
     const nowMs = clock.nowMs();
-    const isLaunching = coming().length > 0;
+    const isLaunching = launchingPods().length > 0;
     if (isLaunching) this.#lastLaunchingMs = nowMs;
     const reportsFitting =
       nowMs - Math.max(oldest.seenMs, this.#lastLaunchingMs) >= FITTING_PATIENCE_MS;
@@ -135,7 +138,6 @@ export class PodSetReports {
     return ignored[0]?.message;
   }
 
-  /** Reports that the API server refuses the object of the PodSet. */
   reportUnstored({ members }: PodSetQueue, answer: string): void {
     const message = `Mezzo cannot store the Pod's PodSet, without which no gang starts and nothing is preempted; upgrade the CRDs and the operator's ClusterRole: ${answer}`;
     for (const pod of members.gated)

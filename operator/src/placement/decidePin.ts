@@ -56,6 +56,7 @@ export function decidePin(input: PinInput): Pin {
   const facts = { ...input, known };
   const safe = known.filter(({ name }) => isSafe(name));
   const outsideUnsafe = isSafe(DEFAULT_POOL.name) ? pinTo(facts, [DEFAULT_POOL]) : undefined;
+  // Form 3 always works: the node's pool is safe, and no earlier Pool object selects the node.
   return outsideUnsafe ?? pinTo(facts, siblingsOf(own, safe)) ?? (pinTo(facts, [own]) as Pin);
 }
 
@@ -80,9 +81,9 @@ const isOf = ({ name }: Pool, { metadata }: PoolObject): boolean =>
   name.split('/')[0] === metadata.name;
 
 /**
- * Returns a pin that requires the labels of `pools`. An earlier Pool object could take a node with
- * these labels into an unsafe pool, so the pin excludes such nodes. Returns undefined if that would
- * exclude the given node too.
+ * Returns a pin that requires the labels of `pools`; the default pool has none. An earlier Pool
+ * object could take a node with these labels into an unsafe pool, so the pin excludes such nodes.
+ * Returns undefined if that would exclude the given node too.
  */
 function pinTo(facts: Facts, pools: readonly Pool[]): Pin | undefined {
   const pin: Pin = Object.keys(pools[0]?.selector ?? {}).map((key) => ({

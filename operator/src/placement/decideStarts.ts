@@ -7,7 +7,7 @@ import type { Simulation } from './simulation.ts';
 
 /**
  * Predicts where the pending tasks of one group would start if they had all free resources to
- * themselves. Returns the agent of each task, and stops at the first task that does not fit.
+ * themselves. Places them in `simulation` until one does not fit, and returns their agents.
  * Does not: consider other roles and frameworks whose turns may come first.
  */
 export function decideStarts(

@@ -27,7 +27,7 @@ export interface Occupant {
   readonly kubePriority: number;
 }
 
-/** Returns the node's allocatable resources, without subtracting what unmanaged Pods request. */
+/** Returns the node's allocatable resources. `total` lacks what unmanaged Pods request. */
 export const capacityOf = ({ allocatable, total }: AllocatorAgent): Resources =>
   allocatable ?? total;
 

@@ -24,7 +24,7 @@ const REJECTIONS_IN_A_ROW = 3;
 export const PAUSE: BackOff = { firstMs: 300_000, longestMs: 3_600_000 };
 const MAX_REJECTIONS = 32;
 const MAX_VALID_REQUESTS = 10_000;
-const ONE_GPU = sizeKey({ gpus: 1000 });
+const ONE_GPU = sizeKey({ gpus: 1000 }); // Amounts are in thousandths.
 
 interface Rejection {
   readonly request: string;
@@ -50,9 +50,9 @@ interface Sources {
  * Follows the kubelets' answers, and derives `status.deviceFaults` of the cached Nodes.
  *
  * Guarantees: a tenant's Pods pause no healthy device. A rejection counts only if Mezzo placed the
- * Pod, its message names no race, and its request is known to be valid: it is for one GPU, or a
- * kubelet has accepted an equal one. If another request is rejected repeatedly, the node is closed
- * only to tasks with the same amount of devices.
+ * Pod, no tenant can provoke its message (`hasDeviceError`), and its request is known
+ * to be valid: it is for one GPU, or a kubelet has accepted an equal one. Repeated rejections of
+ * other requests close the node's devices only to that size of task, and to that framework.
  */
 export class PauseBook {
   readonly #sources: Sources;
@@ -66,7 +66,8 @@ export class PauseBook {
   constructor(sources: Sources) {
     this.#sources = sources;
     sources.nodes.subscribe(({ kind, object: { metadata } }) => {
-      if (kind === 'deleted' && this.#streaks.delete(metadata.name)) this.#review(metadata.name);
+      if (kind === 'deleted' && this.#streaks.delete(metadata.name))
+        this.#pauseAndPublish(metadata.name);
     });
     sources.pods.subscribe((event) => {
       const [before, pod] = versionsIn(event);
@@ -97,7 +98,7 @@ export class PauseBook {
         );
         if (!hasPassedTrial) this.#streakOf(name, pause.resource).pause = pause;
       }
-      this.#review(name);
+      this.#pauseAndPublish(name);
     }
   }
 
@@ -128,7 +129,7 @@ export class PauseBook {
       const isNew = !this.#validRequests.has(request);
       this.#validRequests.set(request, true);
       // Earlier rejections of this request count from now on, on all nodes.
-      if (isNew) for (const other of this.#streaks.keys()) this.#review(other);
+      if (isNew) for (const other of this.#streaks.keys()) this.#pauseAndPublish(other);
     } else if (hasDeviceError(pod) && isPlacedByMezzo(pod)) {
       const { framework } = taskViewOf(pod);
       const atMs = this.#sources.clock.nowMs();
@@ -136,7 +137,7 @@ export class PauseBook {
       for (const streak of resources.map((resource) => this.#streakOf(name, resource)))
         streak.rejections = [...streak.rejections, rejection].slice(-MAX_REJECTIONS);
     }
-    this.#review(name);
+    this.#pauseAndPublish(name);
   }
 
   #streakOf(node: string, resource: string): Streak {
@@ -144,11 +145,8 @@ export class PauseBook {
     return entryOf(streaks, resource, () => ({ rejections: [] }));
   }
 
-  /**
-   * Begins the pauses that are due, and publishes the node's faults. Runs again when the next pause
-   * or rejection expires.
-   */
-  #review(name: string): void {
+  /** Updates the node's faults in the cache. Runs again when a pause or a rejection expires. */
+  #pauseAndPublish(name: string): void {
     const { nodes, clock } = this.#sources;
     const nowMs = clock.nowMs();
     const expiries: number[] = [];
@@ -164,7 +162,7 @@ export class PauseBook {
     const nextExpiryMs = Math.min(...expiries.filter((atMs) => atMs > nowMs));
     if (Number.isFinite(nextExpiryMs)) {
       const delayMs = Math.min(nextExpiryMs - nowMs, PAUSE.longestMs);
-      const cancel = clock.setTimer(delayMs, () => this.#review(name));
+      const cancel = clock.setTimer(delayMs, () => this.#pauseAndPublish(name));
       this.#timers.set(name, cancel);
     }
     nodes.revise({ name }, this.withFaults);

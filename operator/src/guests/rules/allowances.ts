@@ -41,7 +41,7 @@ export const allowanceOf = (
 ): AllowedSize | undefined =>
   record?.spec.allowances && byOwner(record.spec.allowances).get(titleOf(owner));
 
-/** The index of the Pods that name a closed role. It has the keys of the next two functions. */
+/** The index of the Pods that name a closed role. `closedRoleKeysOf` gives a Pod's keys. */
 export const IN_CLOSED_ROLE = 'inClosedRole';
 
 export const recordKeyOf = (namespace: string, role: string): string =>
@@ -75,7 +75,7 @@ export interface AllowanceFacts {
   readonly recordOf: (role: RolePath) => PodSetObject | undefined;
   /** Returns the owner's Pods that are covered at present. */
   readonly coveredIn: (role: RolePath, owner: GuestOwner) => readonly Pod[];
-  /** True if the role paid for this Pod on its node before the role closed. */
+  /** True if the role paid, before it closed, for the Pod in question on its node. */
   readonly hasPaid: (role: RolePath) => boolean;
 }
 
@@ -90,8 +90,8 @@ export function isCovered(pod: Pod, { role, owner, tier }: Claim, facts: Allowan
   if (!allowance || !allowsTask(allowance, { ...taskAmounts(pod), tier })) return false;
   const covered = facts.coveredIn(role, owner);
   if (covered.length < allowance.tasks) return true;
-  // The allowance is used up. The Pod may be among the covered ones, or may displace one that
-  // waits.
+  // The allowance is used up. The Pod may still be covered, so count the others. A started Pod
+  // counts only those that have started, and so displaces one that waits.
   const isStarted = hasStarted(pod);
   const others = covered.filter(
     (other) => other.metadata.name !== pod.metadata.name && (!isStarted || hasStarted(other)),
@@ -100,7 +100,7 @@ export function isCovered(pod: Pod, { role, owner, tier }: Claim, facts: Allowan
   return others.length < allowance.tasks + (isRollout ? surgeOf(owner) : 0);
 }
 
-/** Returns the allowances for the Pods of one namespace that name one closed role. */
+/** Returns one namespace's allowances in one closed role. Owners beyond the maximum get none. */
 export function decideAllowances(pods: readonly Pod[]): Allowances {
   const paid = pods.filter(isGuestPod).filter(({ guest }) => guest.closed?.isCovered);
   return Array.from(Map.groupBy(paid, ({ guest }) => titleOf(guest.owner)).values(), (owned) => ({

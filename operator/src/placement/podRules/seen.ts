@@ -25,12 +25,12 @@ export interface SeenPod {
    * satisfies required Pod affinity only for tasks with the same labels and affinity.
    */
   readonly isNominated?: boolean;
-  /** True if the Pod counts only on its node, and in no larger topology domain. */
+  /** True if it counts only on its node, as a long-lived hold does, lest it keep a zone idle. */
   readonly isLocal?: boolean;
   readonly placement: PodPlacement;
 }
 
-/** Finds the Pods that an index lists under one of the values. */
+/** Finds the Pods that an index lists under one of the values. `avoids` is for anti-affinity. */
 export interface PodLookup {
   readonly index: 'all' | 'namespace' | 'avoids' | `label ${string}`;
   readonly values: readonly string[];

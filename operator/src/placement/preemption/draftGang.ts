@@ -1,5 +1,6 @@
 // Finds room for a gang, whose members start together or not at all. The members come in *batches*
-// of equal tasks. A *domain* is a set of agents on which the gang could run together.
+// of equal tasks. A *domain* is a set of agents on which the gang could run together. `Whole`
+// describes the gang, and its `members` are the agents of those that already run or have a hold.
 
 import type { WaitCauseOf } from '../../../../common/model/causes/waitCause.ts';
 import { type MemberBatch, sizeOfBatches } from '../../../../common/model/gang.ts';
@@ -46,7 +47,7 @@ export function domainsOf(
 
 /**
  * Finds room for `wanted.tasks` members of a gang in one topology domain. Either all of these
- * members get room, or none does.
+ * members get room, or none does. On success they stay in the forecast, without their victims.
  *
  * 1. Sort the domains. A domain comes first if it is large enough for all waiting instances. Then
  *    the order of the pools decides, then the gang's failures there, and then the role's reserved room.
@@ -119,7 +120,6 @@ interface Attempt {
   readonly search: PartSearch;
 }
 
-/** Returns the result for a gang that fits in no domain, with the causes for its status. */
 function explainFailure(
   forecast: Forecast,
   { noPlan: blocked, changesAtMs }: Drafted,

@@ -19,7 +19,7 @@
  * preemption names no victim, so the update waits and `shop` keeps running.
  *
  * Step 3 stops nothing: it only names the tasks whose successors should preempt. Once the victims
- * have ended, the job asks again with `served`, and step 2 finds the room.
+ * have ended, the job asks again with these instances in `served`, and step 2 finds the room.
  */
 import { describeWait } from '../../../../common/explain/waits/describeWait.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
@@ -107,7 +107,8 @@ function findRoom(
 function roomInPlace(sources: ClusterSources, request: UpdateRequest, decide: Decide) {
   const { group, candidates, count, leaving, owed } = request;
   const tasks = candidates.slice(0, count);
-  // A larger successor could take the room of earlier ones, on agents that step 1 does not see.
+  // The successors of stopping (`leaving`) and ended (`owed`) tasks may need room on agents that
+  // step 1 does not see, and a larger successor could take their room.
   const earlierSuccessorsWait = leaving.length + owed > 0;
   if (earlierSuccessorsWait && tasks.some((task) => needsMore(group, task))) return undefined;
   if (request.dropped !== undefined) return undefined;

@@ -149,8 +149,8 @@ export class Replacements {
   }
 
   /**
-   * Holds a guest's room, unless Mezzo itself has evicted the guest. Such an eviction either served
-   * other work, or served the guest's own rollout, and then the replacement exists already.
+   * Holds a guest's room. If the guest left without an eviction, the cause is `update`. Mezzo's own
+   * evictions add no hold: they served other work, or the guest's rollout, which has one already.
    */
   #seeVacancy(old: TaskView): void {
     const { uid = '' } = old.pod.metadata;
@@ -192,6 +192,7 @@ export class Replacements {
     if (replacement === undefined) return 'lost';
     const { old } = replacement;
     this.#countTaken(old);
+    // `all` means that the hold is all that the successor needs.
     const isInPlace = hold.purpose.takesOver === 'all' && hold.agent === old.agent;
     if (!isInPlace || fits(hold.resources, old.resources) || !hasRoom(old.resources)) return 'lost';
     this.all.add({ ...replacement, successor: old, heir: undefined });

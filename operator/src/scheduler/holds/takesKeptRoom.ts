@@ -16,19 +16,21 @@ export function takesKeptRoom(
   guest: TaskView,
 ): boolean {
   const node = nodes.get({ name: guest.agent });
-  const kept = requests.filter(
+  const successorHolds = requests.filter(
     ({ agent, purpose }) => agent === guest.agent && purpose.takesOver !== undefined,
   );
-  const isSuccessor = kept.some(
+  const isSuccessor = successorHolds.some(
     ({ jobKey, instance }) => jobKey === guest.jobKey && instance === guest.instance,
   );
   if (node === undefined || isSuccessor) return false;
-  const counted = [guest, ...kept.flatMap(({ victims }) => victims)];
-  const uids = new Set(counted.map(({ pod }) => pod.metadata.uid));
+  // The guest is added below, and the room of a hold's victims counts as part of that hold.
+  const leftOut = [guest, ...successorHolds.flatMap(({ victims }) => victims)];
+  const uids = new Set(leftOut.map(({ pod }) => pod.metadata.uid));
   const staying = pods
     .byIndex('node', guest.agent)
     .filter(({ metadata }) => !metadata.deletionTimestamp && !uids.has(metadata.uid));
   const { tasks, foreign } = ledgerOf(staying, []);
-  const used = sumOf([resourcesOf([guest, ...tasks, ...kept]), ...foreign.values()]);
+  const used = sumOf([resourcesOf([guest, ...tasks, ...successorHolds]), ...foreign.values()]);
+  // The node is overbooked in a resource that the guest needs.
   return overlaps(guest.resources, subtract(used, nodeCapacity(node)));
 }

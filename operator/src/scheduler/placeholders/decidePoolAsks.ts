@@ -86,8 +86,8 @@ function dealPools(
 
 /**
  * Returns the pools that a gang asks, one try after the other. An autoscaler would divide the gang
- * among several pools, so each try has one. But while no node shows which of the first pools can run
- * a member, the first try leaves that choice to the autoscaler.
+ * among several pools, so each try has one. Pools whose nodes cannot run a member come last. If no
+ * node shows that the first pool can (`hasFit`), an extra first try lets the autoscaler choose.
  */
 function gangTries(steps: PoolChoices, sinceMs: number): PoolChoices {
   const all = steps.flat();

@@ -38,8 +38,9 @@ export interface DemandSources extends Pick<SchedulerTools, 'world' | 'clock'> {
  * Returns the tasks for which new nodes are needed. They come from three kinds of *applicant*:
  * workloads with waiting tasks, updates that cannot place their successors, and frameworks.
  *
- * `decideNodeDemand` drops the tasks that limits would block anyway. `decideHeldRoom` adds
- * placeholders to fill the room that only looks free. With `isManagedOnly`, only guests apply.
+ * `decideNodeDemand` drops the tasks that limits would block anyway. `perAgentRoom` enlarges the
+ * rest by what jobs that run on every node will take. `decideHeldRoom` adds placeholders to fill
+ * the room that only looks free. With `isManagedOnly`, only guests apply.
  */
 export function gatherNodeDemand(
   sources: DemandSources,
@@ -57,6 +58,7 @@ export function gatherNodeDemand(
   const hasHold = (task: PendingTask) => heldOn(task) !== undefined;
   const rankOf = ({ demands }: Applicant) =>
     sources.askingOrder.rankOf(demands[0]?.group.jobKey ?? '');
+  // `isAdmitted` is false if the API server refuses the Pods in a dry run, and undefined before.
   const mayApply = (task: PendingTask) =>
     !hasHold(task) && admitted.isAdmitted(task.group.jobKey) !== false;
   const applicants = [
@@ -66,8 +68,7 @@ export function gatherNodeDemand(
   if (applicants.length === 0) return [];
   const { obstacles, poolWaits } = sources.preemption;
   const gathered = obstacles.refresh().snapshot();
-  // Remove the holds from the snapshot. The waiting tasks are counted separately below, so a task
-  // with a hold would otherwise count twice against its role's limits.
+  // Remove the holds, or a waiting task with a hold would count twice against its role's limits.
   const snapshot = gathered.snapshot.sums?.withoutHolds() ?? {
     ...gathered.snapshot,
     allocations: gathered.snapshot.allocations.filter(({ kind }) => kind === 'task'),

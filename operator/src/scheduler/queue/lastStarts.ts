@@ -31,6 +31,7 @@ export class LastStarts {
   aheadOf(task: PendingTask, waiting: readonly PendingTask[], shares: JobShares) {
     const last = this.#byQueue.get(queueOf(task.group));
     const own = nextTurnOf(task, shares);
+    // A user's shares grow as tasks start, so compare the present ones, and not those in `last`.
     const isAhead = (turn: Turn): boolean =>
       byTurn({ ...turn, user: shares.users?.of(turn.task.group) }, own) < 0;
     // A framework's task (`offer`) has no place in the queue.

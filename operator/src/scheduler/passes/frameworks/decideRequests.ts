@@ -90,6 +90,7 @@ function requestsIn(
         ),
     );
   const { index, agents } = forecast;
+  // The index groups equal tasks into kinds, which gives a cheap test to skip most agents.
   const kinds = index
     .kinds()
     .filter(({ chargedTier, rank }) => chargedTier === 'production' && askedFromMs(rank) <= nowMs);
@@ -132,7 +133,7 @@ function blockingTasks(
   const hasRoom = () => obstacleOn(forecast, group, agent) === undefined;
   for (const task of forecast.tasksOn(agent.id).filter(rules.mayBeAsked)) {
     if (hasRoom()) break;
-    forecast.toggle(task);
+    forecast.toggle(task); // Removes the task, until the matching `undo`.
     if (rules.keepsGuarantees(task)) gone.push(task);
     else forecast.undo();
   }

@@ -41,8 +41,9 @@ export async function applyMoves(
   const planned = plans.map(({ group, agent, moves }, at): PlannedTask => {
     const task = tasks[at] as PendingTask;
     const victims = moves.map((move) => move.task);
+    // Remove the moving tasks from the forecast. `occupy` then places their replacements and the
+    // waiting task, and returns the offers that must be rescinded for each.
     for (const victim of victims) forecast.toggle(victim);
-    // `occupy` places a task in the forecast, and returns the offers that must be rescinded for it.
     const rescind = moves.flatMap((move) => occupy(forecast, move.group, move.to).rescind);
     rescind.push(...occupy(forecast, group, agent).rescind);
     const stored = moves.map((move) => storedMove(move, numberOf(move)));
@@ -56,7 +57,7 @@ export async function applyMoves(
       plan: { ...delay, agent, victims, rules: [], rule: undefined, quotaRole: undefined },
       move: {
         rule: 'Move',
-        victims: [],
+        victims: [], // An older release, which knows no moves, must evict none of these tasks.
         moves: stored,
         readyBy: isoTime(readyByMs),
         graceDeadline: isoTime(
