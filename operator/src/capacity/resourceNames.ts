@@ -8,7 +8,7 @@ import type { Cache } from '../runtime/cache.ts';
 import type { World } from '../runtime/world.ts';
 import { annotatedResources, REVOCABLE_CPU, REVOCABLE_MEMORY } from '../tasks/taskView.ts';
 
-/** The name of an index, and its only key. */
+/** The index of the Pods that request an unknown resource, and the only key in that index. */
 const PARTLY_COUNTED = 'partlyCounted';
 
 export const RESOURCE_NAME_INDEXERS = {
@@ -26,13 +26,13 @@ export const RESOURCE_NAME_INDEXERS = {
 export class ResourceNames {
   readonly #known: Set<string>;
 
-  /** `ofDevices` are the resources that devices by claim count as. */
+  /** `ofDevices` are the resources that a Pod is charged for the devices of its ResourceClaims. */
   constructor(ofDevices: readonly string[]) {
     const own = [...FROM_KUBE.values(), REVOCABLE_CPU, REVOCABLE_MEMORY];
     this.#known = new Set([...own, ...ofDevices.map(mezzoNameOf)]);
   }
 
-  /** Returns the Pod with current `countedNames`; the same object if nothing changed. */
+  /** Sets `countedNames` to the Pod's known names, or unsets it if all of its names are known. */
   readonly withCountedNames = (pod: Pod): Pod => {
     const names = [...Object.keys(podRequests(pod)), ...Object.keys(annotatedResources(pod))];
     const known = names.filter((name) => this.#known.has(name));
@@ -54,7 +54,7 @@ export class ResourceNames {
   }
 }
 
-/** A refused Quota keeps the amounts that its status has. */
+/** Includes `status.inEffect`, whose amounts still apply if the Quota's new spec was refused. */
 const amountsIn = ({ spec, status }: QuotaObject) =>
   [spec, status?.inEffect ?? {}]
     .flatMap((terms: Terms) => [terms, ...(terms.tierLimits ?? []), ...(terms.pools ?? [])])

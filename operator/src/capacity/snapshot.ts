@@ -106,7 +106,7 @@ export const inChargeOrder = (tasks: readonly TaskView[]): readonly TaskView[] =
     ? tasks.toSorted((left, right) => (left.key < right.key ? -1 : 1))
     : tasks;
 
-/** A task as the allocator counts it. It is cached: most tasks do not change between snapshots. */
+/** Memoized, because most tasks do not change between snapshots. */
 export const taskAllocation = memoizeInKey(
   (task: TaskView): Allocation => ({
     agent: task.agent,
@@ -122,7 +122,6 @@ export const taskAllocation = memoizeInKey(
   }),
 );
 
-/** An offer as the allocator counts it. */
 export function offerAllocation(offer: OutstandingOffer, reservations: Reservations): Allocation {
   const here = reservations.get(offer.agent) ?? [];
   const volumes = (offer.reservedBy ?? []).flatMap(({ reservationId: id }) =>

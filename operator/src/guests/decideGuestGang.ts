@@ -14,7 +14,7 @@ import { isUnschedulable } from '../tasks/unschedulable.ts';
 import { countIn, decideParts, type GuestPart } from './rules/gangParts.ts';
 import type { GuestPod, Members } from './rules/members.ts';
 
-/** How long a part of a gang may run while members wait, unless the Pods name a time-out. */
+/** How long too few members may run while others wait, unless the Pods name a time-out. */
 export const INCOMPLETE_MS = 60_000;
 /** Replaces `INCOMPLETE_MS` while evicting the gang would help nobody. A drained node may come back. */
 export const UNCONTESTED_MS = 1_800_000;
@@ -26,9 +26,10 @@ export const STOPPING_MS = 30_000;
 export const LATER_PART_MS = 1_800_000;
 
 export interface GuestGangFacts {
+  /** By state: `gated` ones wait, `staying` ones are admitted, `leaving` ones terminate. */
   readonly members: Members;
   readonly incompleteSinceMs: number | undefined;
-  /** When the present shortage has timed out, if it has. A stop that has begun goes on. */
+  /** When the time-out passed, if it has. It then stays fixed, so a stop that has begun goes on. */
   readonly timedOutAtMs?: number | undefined;
   /** Whether the eviction of these members would let other work start, or the whole gang. */
   readonly wouldLetStart: (placed: readonly GuestPod[]) => boolean;
@@ -127,7 +128,6 @@ function schedulerGang(settings: GuestGang, parts: readonly GuestPart[]): Gang {
   };
 }
 
-/** Returns how many more members than `pods` a gang needs. */
 export const countLacking = ({ gang, parts }: GuestGangPlan, pods: readonly Pod[]): number =>
   gang?.needsEachPart
     ? parts.reduce((sum, part) => sum + Math.max(0, part.minCount - countIn(pods, part.name)), 0)
@@ -145,12 +145,14 @@ function decideStarted(facts: GuestGangFacts, plan: GuestGangPlan): GuestGangPla
   if (isPreempted) return { ...plan, isPreempted };
   if (lacking === 0) return plan;
   const unbound = staying.find(isUnschedulable);
-  // A member that its controller replaces leaves its room to the successor.
+  // A member that its controller deletes, unlike an evicted one, leaves its room to a successor.
   const replaced = members.leaving.filter((pod) => !disruptionTargetOf(pod));
-  const leavingRoom = new Set([...replaced, ...facts.vacated].map(({ metadata }) => metadata.name));
+  const namesThatLeaveRoom = new Set(
+    [...replaced, ...facts.vacated].map(({ metadata }) => metadata.name),
+  );
   for (const pod of members.leaving)
-    if (isStuckTerminating(pod, nowMs)) leavingRoom.delete(pod.metadata.name);
-  const hasRoomForLacking = facts.promised + leavingRoom.size >= lacking;
+    if (isStuckTerminating(pod, nowMs)) namesThatLeaveRoom.delete(pod.metadata.name);
+  const hasRoomForLacking = facts.promised + namesThatLeaveRoom.size >= lacking;
   const hasWaitingMembers = countLacking(plan, [...staying, ...gated]) < lacking;
   const loss = decideGangLoss(facts.preempted, staying.map(taskViewOf));
   const isStranded = !hasRoomForLacking && (hasWaitingMembers || loss !== undefined);

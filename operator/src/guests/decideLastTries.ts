@@ -31,7 +31,8 @@ export function decideLastTries(
 ): readonly GuestDemand[] {
   const { backoffLimit = 0, backoffLimitPerIndex = Infinity } = job?.spec ?? {};
   const retries = pending.filter(({ task }) => failed.includes(task.instance));
-  // A failed Pod loses its finalizer before it counts in `status.failed`.
+  // Collect the Pods whose failure could still be added to `status.failed`: those with the Job's
+  // finalizer (`isTracked`), and the failed ones that have lost it but are not counted yet.
   const mayStillCount = new Set<string | undefined>(job?.status?.uncountedTerminatedPods?.failed);
   for (const pod of pods.filter(isTracked))
     if (pod.status?.phase !== 'Succeeded' && controllerOf(pod)?.uid === job?.metadata.uid)
@@ -39,6 +40,7 @@ export function decideLastTries(
   for (const { pod } of retries) mayStillCount.delete(pod.metadata.uid);
   const failuresLeft = backoffLimit - (job?.status?.failed ?? 0) - mayStillCount.size;
   const last = new Set(retries.slice(Math.max(0, failuresLeft)));
+  // An index that has not failed yet is no retry, even if its limit is 0.
   const isLastOfIndex = ({ pod }: GuestDemand): boolean =>
     Number(pod.metadata.annotations?.[INDEX_FAILURES]) >= Math.max(1, backoffLimitPerIndex);
   return pending.map((demand) =>

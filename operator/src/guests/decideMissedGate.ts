@@ -17,11 +17,12 @@ interface Verdict<T> {
 
 /**
  * Decides which Pods must stop because they got resources without a check of their role's limits.
- * `missed` started during an outage of the gate. Their order of arrival means nothing, so those that
- * their role needs most get the quota first. The `others` follow in their given order.
+ * Each Pod is a `Growth`, whose `after` is its present task. `decideOverruns` gives out quota in
+ * list order. `missed` started during an outage of the gate. Their order of arrival means nothing,
+ * so those that their role needs most come first. The `others` follow in their given order.
  *
- * Example: a role has a limit of 2 CPUs. During an outage, three Pods of 1 CPU start, and the last one
- * is the only replica of its service. That Pod stays, and one of the two spare Pods must stop.
+ * Example: a role has a limit of 2 CPUs. During an outage, three Pods of 1 CPU start, and the last
+ * one is the only replica of its service. That Pod stays, and one of the two spare Pods must stop.
  */
 export function decideMissedGate<T extends Growth>(
   consumption: Consumption,

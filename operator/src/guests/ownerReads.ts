@@ -39,7 +39,7 @@ interface Options extends Pick<WorkQueueOptions, 'clock' | 'rng' | 'log'>, Readi
 const CONCURRENT_READS = 8;
 /** A gang also depends on the status of its owner and on its other members, so it is read this often. */
 export const RECHECK_MS = 30_000;
-/** A manifest may have its PodGroup after the owner of the Pods. */
+/** How soon a missing PodGroup is read again. A manifest may create it after the Pods' owner. */
 const MISSING_GROUP_MS = 5_000;
 const RETRY = { firstMs: 200, longestMs: RECHECK_MS };
 /** If the owner that may describe a gang cannot be read for this long, its Pods start one by one. */
@@ -58,8 +58,9 @@ function describeFailure(error: unknown): string {
 /**
  * The role or gang of a guest may depend on its owner, such as a Job with Kueue's labels, or a
  * JobSet. This class reads those owners in a work queue, and records the result in each cached Pod
- * as its *reading*. A gated Pod waits until it has one. If Kueue's labels on an owner change, the
- * owner is read again for the Pods that still wait.
+ * as its *reading*, from which the Pod's *terms*, such as its role and gang, are derived. A gated
+ * Pod waits while `reading.isRead` is false (`awaitsOwner`). If Kueue's labels on an owner change,
+ * the owner is read again for the Pods that still wait.
  * Guarantees: a Pod gets only a reading that began after the Pod was seen. A cache of owners could
  * be older than the Pod.
  */
@@ -105,7 +106,7 @@ export class OwnerReads {
       onFailure: () => ({ kind: 'backOff' }),
     });
     this.#queue = queue;
-    // A Pod may have been cached before the parent Pod that expects it, so its terms are derived again.
+    // A Pod may have been cached before its parent, so its terms are derived again.
     const descendants = world.pods.byIndex('unboundGuest', 'gated').filter(this.#mayHaveParent);
     for (const pod of descendants) this.#record(pod, (reading) => reading);
     const due = world.pods.list().filter(this.#isDue);
@@ -139,6 +140,7 @@ export class OwnerReads {
     this.#queue = undefined;
   }
 
+  /** A *parent* is a live Pod that creates the further members of its gang itself. */
   readonly #mayHaveParent = (pod: Pod): boolean =>
     this.#options.world.pods.byIndex('parents', pod.metadata.namespace ?? '').length > 0 &&
     mayDescend(pod);
@@ -176,7 +178,6 @@ export class OwnerReads {
     return isWaiting(pod) && (fault !== undefined || isGangInQueue);
   };
 
-  /** Reads the owner with this key, and records the result in its Pods. */
   readonly #read = async (key: string): Promise<WorkResult> => {
     const ofOwner = () => this.#options.world.pods.byIndex('reading', key);
     const hasOwnerChanged = this.#changed.has(key);

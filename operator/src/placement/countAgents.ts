@@ -50,14 +50,12 @@ export const UNCOUNTED: AgentCount = {
   heldBack: [],
 };
 
-/** Summarizes the agents that reject the task for the same reason. */
 interface Row {
   /** The verdict of the agent that comes closest to fitting. */
   readonly nearest: Verdict;
   readonly agents: number;
 }
 
-/** The maximum number of rejection reasons among the causes. */
 const MAX_CAUSE_ROWS = 4;
 const MAX_HELD_BACK_ROWS = 16;
 /** The status limits the length of a check's name, and the name of an extended resource can exceed it. */
@@ -86,6 +84,7 @@ export function countAgents(simulation: Simulation, group: TaskGroup): AgentCoun
   };
 }
 
+/** `check` is set only as the general reason behind a more precise `veto`, the `cause`. */
 const heldBackOf = ({ nearest: { veto, check, host, lacks }, agents }: Row): HeldBack => ({
   check: vetoText(check ?? veto).slice(0, MAX_CHECK_LENGTH),
   ...(check && { cause: vetoText(veto).slice(0, MAX_CHECK_LENGTH) }),

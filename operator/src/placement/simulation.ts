@@ -60,6 +60,7 @@ interface Step {
   readonly restore: () => void;
 }
 
+/** `isLocal` makes the task count only on its node, and in no larger topology domain. */
 type Nomination = Pick<SeenPod, 'isLocal'> & { readonly charged?: ChargedTask };
 
 /**
@@ -125,7 +126,6 @@ export class Simulation<H extends Host = AgentHost> {
     return this.#hostsByAgent.get(agent);
   }
 
-  /** Returns the context of a group's fit checks. Later steps keep it up to date. */
   contextOf(group: TaskGroup): FitContext {
     const known = this.#contexts.get(group);
     if (known !== undefined) return known;
@@ -143,6 +143,7 @@ export class Simulation<H extends Host = AgentHost> {
       attributesOf: this.#attributesOf,
       sameJobPerValue: (attribute, value) => spread.perValue(attribute, value),
       podsLeft: ({ id, unschedulableReason }) => {
+        // Without `podSlots`, all that is known is whether the agent is at its limit of Pods.
         const withoutCount = unschedulableReason === POD_LIMIT ? 0 : Number.POSITIVE_INFINITY;
         return (podSlots?.left(id) ?? withoutCount) - (this.#addedPods.get(id) ?? 0);
       },
@@ -170,7 +171,6 @@ export class Simulation<H extends Host = AgentHost> {
     this.#apply(task, this.hostOn(agent), { by: -1, agent, pod: pod && seenPodOf(pod) });
   }
 
-  /** Adds back a task that `remove` has removed. */
   putBack(task: ExistingTask): void {
     const { agent, pod } = task;
     this.#apply(task, this.hostOn(agent), { by: 1, agent, pod: pod && seenPodOf(pod) });
@@ -204,7 +204,9 @@ export class Simulation<H extends Host = AgentHost> {
     return true;
   }
 
-  /** Charges a removed task again, but only in its pool. */
+  /**
+   * Charges a removed task again in its pool only, for when its successor starts in another one.
+   */
   keepInPool(task: ChargedTask): void {
     this.quota &&= { ...this.quota, pools: withTask(this.quota, task, 1).pools };
   }
@@ -214,7 +216,6 @@ export class Simulation<H extends Host = AgentHost> {
     this.#contexts.delete(group);
   }
 
-  /** Reverts the latest step that was not reverted yet. */
   undo(): void {
     const step = this.#steps.pop();
     if (step === undefined) return;

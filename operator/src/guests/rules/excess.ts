@@ -21,15 +21,14 @@ import type { GuestPod } from './members.ts';
 import { readSettings } from './settings.ts';
 
 /**
- * Returns the ended Pods that `pod` replaces in an update. It may take over their quota even above
- * a limit. If `pod` does not exist yet, it may have any revision.
+ * Returns the ended Pods that `pod` replaces in an update: in a rollout, or from another revision.
+ * It may take over their quota even above a limit. A Pod yet to come may have any revision.
  */
 export const updatedBy = (pod: GuestPod | undefined, vacancies: readonly Vacancy[]) =>
   vacancies
     .filter((each) => each.isForRollout || revisionOf(each.old.pod) !== (pod && revisionOf(pod)))
     .map(({ old }) => old);
 
-/** Returns the limit that a single Pod exceeds. */
 export function podExcess(group: TaskGroup, policy: JobPolicy): JobFault | undefined {
   const excess = limitBelow('task', group, policy);
   if (excess === undefined) return undefined;
@@ -43,8 +42,8 @@ export function podExcess(group: TaskGroup, policy: JobPolicy): JobFault | undef
 }
 
 /**
- * Returns a limit on a resource that kube-scheduler serves from a DeviceClass which is not mapped to
- * that resource. The agents do not have it, so Mezzo could not keep the Pod within the limit.
+ * Returns a fault if the role limits a resource that no agent has, because kube-scheduler serves it
+ * from an unmapped DeviceClass (`claims.replaced`). Mezzo could not enforce that limit.
  */
 export function uncheckedLimit(
   group: TaskGroup,
@@ -118,7 +117,7 @@ export function guestGangExcess(
     });
     if (fault !== undefined) return fault;
   }
-  // Checks all parts together: against the limits, and then against the nodes.
+  // Checks all parts together, with only the user's constraints: against limits, then nodes.
   const batches = onePerPart.map(({ group }) => ({
     group: { ...group, constraints: group.constraints.filter(isWritten) },
     count: partMinimumOf(group.gang),

@@ -42,6 +42,7 @@ export function isOvertaken(
   return index.kinds().some(({ rank, classes }) => {
     forecast.visits += 1;
     const isOwnRole = rank.role === group.role;
+    // Priority counts only within a role, so other roles can have the same rank at any priority.
     const groupsLead = compareRanks(group, rank);
     const hasSameRank = groupsLead === 0;
     const aheadUntilMs = ahead !== undefined && hasSameRank ? ahead.untilMs : 0;

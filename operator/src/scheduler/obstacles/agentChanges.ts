@@ -59,7 +59,7 @@ export class AgentChanges {
       const isPodChanged = this.#withChangedPod.delete(id);
       const isAgentChanged = isNodeChanged || !isAlike(before?.agent, agent);
       if (isAgentChanged) this.agents.set(id, agent);
-      // `readTasks` enters the agent again.
+      // Drop the agent from `tasks`, so that `readTasks` enters it again as changed.
       if (isAgentChanged) this.tasks.set(id, undefined);
       if (isPodChanged || isAgentChanged || !equalJson(before?.room, now?.room))
         this.rooms.set(id, now);

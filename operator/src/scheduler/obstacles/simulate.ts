@@ -22,7 +22,7 @@ export interface ClusterSources {
   readonly nowMs: number;
 }
 
-/** Builds a model of the cluster from the snapshot, for trying out where the group's tasks fit. */
+/** Models `snapshot`, the current one or an edited copy, to try out where the group's tasks fit. */
 export function simulate(
   { world, snapshot: current, coming, nowMs }: ClusterSources,
   { role, jobUid }: TaskGroup,
@@ -42,7 +42,7 @@ export function simulate(
   });
 }
 
-/** Models all agents for a waiting task. */
+/** Models all agents. As the `holder`, the group's workload may use the room held for it. */
 export const simulateAll = (sources: ClusterSources, group: TaskGroup): Simulation =>
   simulate(sources, group, sources.snapshot().snapshot, { holder: group.jobKey });
 

@@ -14,7 +14,7 @@ import type { NodeDemand } from './decideNodeDemand.ts';
 const MAX_SIMULATIONS = 32;
 /** The reasons for which Mezzo places no tasks on a node that Kubernetes considers schedulable. */
 const CLOSED_BY_MEZZO: ReadonlySet<string | undefined> = new Set(['AgentFrozen', 'InMaintenance']);
-/** The checks that an autoscaler makes too. On a node that Mezzo has closed, it sees no obstacle. */
+/** The checks that an autoscaler makes too. It cannot see what Mezzo has paused or closed. */
 const AUTOSCALER_CHECKS = checksReading('agent', 'podCount', 'otherPods').filter(
   ({ name }) => name !== 'DevicesPaused',
 );
@@ -76,10 +76,10 @@ export function decideHeldRoom(
 }
 
 /**
- * Counts the extra placeholders that a demand needs. Simulates two steps, and subtracts each placed
- * task from the map `free`:
+ * Counts the extra placeholders that a demand needs:
  * 1. Place the demand's tasks in the room that they may use. If all fit, return undefined.
- * 2. Place extra tasks in the room that only looks free. `podsLeft` limits their number.
+ * 2. Place at most `podsLeft` extra tasks in the room that only looks free.
+ * 3. Undo both in the simulation. The map `free` stays reduced, for the next demands.
  */
 function fillFreeRoom(
   simulation: Simulation,

@@ -111,7 +111,7 @@ const noRoom = (
 const podOf = ({ priorityClasses }: AdmissionSources, workload: Workload, demand: Demand): Pod =>
   withPriorityClass(workload.buildPod(demand), priorityClasses);
 
-/** Returns those Pods of the instances that do not exist yet. A framework's are not known. */
+/** Returns the Pods still to be created: not gated ones, nor a framework's, which are unknown. */
 const podsToCome = (sources: AdmissionSources, workload: Workload, instances: Set<number>) =>
   workload.pending
     .filter(({ task }) => instances.has(task.instance) && task.gatedUid === undefined)
@@ -126,7 +126,7 @@ const podsToCome = (sources: AdmissionSources, workload: Workload, instances: Se
 function promisedToOthers(sources: AdmissionSources, { key, object }: Workload): readonly Pod[] {
   const { workloads } = sources;
   const decided = sources.decided?.() ?? [];
-  // Of the plans that are being stored, only those that were decided before this workload's count.
+  // Of the plans being stored, only those before this workload's count; none if it has no plan.
   const ownAt = decided.findIndex(({ jobKey }) => jobKey === key);
   const decidedEarlier = ownAt === -1 ? [] : decided.slice(0, ownAt);
   const earlier = Map.groupBy(decidedEarlier, ({ jobKey }) => jobKey);

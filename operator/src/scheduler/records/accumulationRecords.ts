@@ -11,7 +11,7 @@ import { parseTime } from '../../../../common/model/timestamps.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { StoredAccumulation } from '../workload.ts';
 
-/** The agent on which room is accumulated for one instance. */
+/** Where one instance accumulates room. `resources`, if set, overrides that of the record. */
 export interface Place extends Pick<StoredAccumulation['places'][number], 'part' | 'resources'> {
   readonly agent: AgentId;
   readonly instance: number;
@@ -44,17 +44,17 @@ export function recordPlaces(
   tasks: readonly PendingTask[],
   agents: readonly { readonly id: AgentId }[],
 ): Pick<StoredAccumulation, 'places' | 'resources'> {
-  const usual = tasks[0]?.group.resources ?? {};
+  const defaultSize = tasks[0]?.group.resources ?? {};
   const places = agents.map(({ id }, at): Place => {
     const { instance, group } = tasks[at] as PendingTask;
     return {
       agent: id,
       instance,
       ...(group.gang?.part !== undefined && { part: group.gang.part }),
-      ...(!equal(group.resources, usual) && { resources: formatResources(group.resources) }),
+      ...(!equal(group.resources, defaultSize) && { resources: formatResources(group.resources) }),
     };
   });
-  return { places: encodePlaces(places), resources: formatResources(usual) };
+  return { places: encodePlaces(places), resources: formatResources(defaultSize) };
 }
 
 /** Sums up the accumulated room, for pending reports and events. */

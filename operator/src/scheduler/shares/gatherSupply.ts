@@ -32,6 +32,7 @@ export interface ClassDemand extends CountedClass {
   readonly staying?: number;
 }
 
+/** `demand` has the running and the waiting tasks, `staying` those that keep running. */
 export interface Tasks {
   readonly demand: readonly ClassDemand[];
   readonly staying: readonly CountedClass[];
