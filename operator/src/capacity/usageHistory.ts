@@ -54,9 +54,9 @@ const keyIn = (pool: string, owner: string): string =>
 
 const ownerIn = (key: string): string => key.slice(key.indexOf(' ') + 1);
 
-/** The current and the average requests of some owners of tasks, by `keyIn`. */
 export class Accounts {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
+  /** The accounts that hold something now, by `keyIn`. The others are `#idle`. */
   readonly #active = new Map<string, Account>();
   readonly #idle = new BoundedMap<string, Account>(MAX_IDLE);
   readonly #halfLifeOf: (key: string) => number;
@@ -73,6 +73,7 @@ export class Accounts {
     return this.#active.get(key)?.held ?? NO_RESOURCES;
   }
 
+  /** Without `pool`, `owner` may also be a whole key, which `keyIn` then leaves as it is. */
   average(owner: string, pool = DEFAULT_POOL.name): Resources {
     const key = keyIn(pool, owner);
     const account = this.#active.get(key) ?? this.#idle.get(key);
@@ -143,7 +144,7 @@ export class UsageHistory {
   readonly #pools = new Map<string | undefined, string>();
   #halfLives: HalfLives = new Map();
   /** The factors by which past use adjusts the weights. Another module computes them from the averages. */
-  #shares: PastShares = new Map();
+  #factors: PastShares = new Map();
   #lastResult:
     | { readonly to: readonly RoleSpec[]; readonly roles: readonly RoleSpec[] }
     | undefined;
@@ -197,25 +198,25 @@ export class UsageHistory {
   }
 
   setShares(shares: PastShares): void {
-    this.#shares = shares;
+    this.#factors = shares;
     this.#lastResult = undefined;
   }
 
   /**
-   * Returns the roles with the factors in effect, which the spec of the default role carries for
-   * all. The result is the same list until the roles or the factors change.
+   * Returns the roles with the factors of all roles attached to the default role's spec, as `past`.
+   * The result is the same list until the roles or the factors change.
    */
   addTo(specs: readonly RoleSpec[]): readonly RoleSpec[] {
-    if (this.#shares.size === 0) return specs;
+    if (this.#factors.size === 0) return specs;
     if (this.#lastResult?.to !== specs) {
-      const past = { byPool: this.#shares };
+      const past = { byPool: this.#factors };
       const roles = specs.map((spec) => (spec.path === DEFAULT_ROLE ? { ...spec, past } : spec));
       this.#lastResult = { to: specs, roles };
     }
     return this.#lastResult.roles;
   }
 
-  #accountsOf(path: string): readonly [Accounts, string] {
+  #accountsOf(path: string): readonly [accounts: Accounts, owner: string] {
     return path.endsWith('/.') ? [this.roles, path.slice(0, -2)] : [this.subtrees, path];
   }
 

@@ -31,7 +31,7 @@ export const GUEST_INDEXERS = {
   },
   podSet: podSetKeysOf,
   guestOwner: (pod: Pod) => [ownerKeyOfPod(pod) ?? []].flat(),
-  /** By the owner whose object Mezzo must read to know the Pod's role or gang. */
+  /** By the owner whose object Mezzo must read to know the Pod's role or gang (`guest.reading`). */
   reading: readingKeysOf,
   /** The Pods that name a role which their namespace may no longer use. */
   [IN_CLOSED_ROLE]: closedRoleKeysOf,
@@ -39,13 +39,13 @@ export const GUEST_INDEXERS = {
   /** The live Pods that will create further members of their gang, by namespace. */
   parents: (pod: Pod) =>
     pod.guest?.gang?.childResources && isLive(pod) ? [pod.metadata.namespace ?? ''] : [],
-  /** Guests without a node, as `gated` or `admitted`. */
+  /** Guests without a node: `admitted`, or `gated` if they wait for Mezzo, even without a gate. */
   unboundGuest: ({ guest, spec, metadata }: Pod) => {
     if (guest === undefined || spec.nodeName || metadata.deletionTimestamp) return [];
     if (guest.isWaiting) return ['gated'];
     return guest.admittedAtMs === undefined ? [] : ['admitted'];
   },
-  /** The guests that were admitted without a node, and still wait. */
+  /** The guests whose gate Mezzo has removed without choosing a node, and that still wait. */
   [UNPLACED]: (pod: Pod) =>
     pod.guest?.isWaiting && isLive(pod) && admittedAsOf(pod)?.unplaced ? [UNPLACED] : [],
   /** By the objects whose changes may change the role, tier or other terms of the Pod. */

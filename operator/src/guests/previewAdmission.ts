@@ -23,8 +23,8 @@ interface Sources extends ReadTools {
 }
 
 /**
- * Predicts what the label `mezzo.dev/admit=true` on namespaces would do: the terms of their Pods, and
- * the tasks that would be stopped in them or for them. Changes nothing.
+ * Predicts what the label `mezzo.dev/admit=true` on namespaces would do: the role of each Pod,
+ * whether it could be evicted, and the tasks that would be stopped in or for them. Changes nothing.
  */
 export async function previewAdmission(
   sources: Sources,
@@ -35,9 +35,10 @@ export async function previewAdmission(
   const { staying, gated } = membersAmong(
     await inSlices(admitEach(world, real), { clock, sliceMs }),
   );
-  // The Pods that would wait for Mezzo only because of the label.
-  const queued = new Set(membersAmong(real).gated.map(({ metadata }) => metadata.uid));
-  const added = gated.filter(({ metadata }) => !queued.has(metadata.uid));
+  // `staying` Pods have their room, and `gated` ones wait for Mezzo, even if they have no gate.
+  // The `added` Pods would wait only because of the label.
+  const alreadyWaiting = new Set(membersAmong(real).gated.map(({ metadata }) => metadata.uid));
+  const added = gated.filter(({ metadata }) => !alreadyWaiting.has(metadata.uid));
   const refusals = await gatherJobRefusals(sources, staying);
   let waiting: readonly PendingTask[] = [];
   for (const pods of Map.groupBy(added, ({ metadata }) => metadata.namespace).values())
@@ -98,9 +99,9 @@ function describePod(
   };
 }
 
-function aboutFairShare({ budget }: Pod, allowed: number): string {
-  if (budget === undefined || allowed === 0) return '';
-  const count = allowed === 1 ? 'none' : `at most ${allowed - 1}`;
+function aboutFairShare({ budget }: Pod, evictionsLeft: number): string {
+  if (budget === undefined || evictionsLeft === 0) return '';
+  const count = evictionsLeft === 1 ? 'none' : `at most ${evictionsLeft - 1}`;
   return `. A fair share takes ${count} of its Pods, because it leaves one eviction for drains`;
 }
 
@@ -117,7 +118,7 @@ async function gatherJobRefusals({ kube }: Sources, pods: readonly GuestPod[]) {
   return refusals;
 }
 
-/** Returns the tasks of pending Pods. They have no gate, so they are in no gang. */
+/** Returns the tasks of Pods that are pending already. Having no gate, they join no gang. */
 async function gatherDemand(
   sources: Sources,
   pods: readonly GuestPod[],

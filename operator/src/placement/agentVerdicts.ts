@@ -15,7 +15,6 @@ import { copiesIn } from './roomWhenEmpty.ts';
 import { capacityOf, type Shortage, shortageOn } from './shortages.ts';
 import type { Simulation } from './simulation.ts';
 
-/** The first reason why one agent does not take the task. */
 export interface Verdict extends Shortage {
   readonly host: AgentHost;
   readonly veto: Veto;
@@ -38,7 +37,6 @@ interface VerdictScope {
   readonly poolLimits: ReadonlyMap<string, unknown>;
 }
 
-/** Returns a verdict for each agent that does not take the task. */
 export function verdictsOn(
   simulation: Simulation,
   group: TaskGroup,
@@ -58,7 +56,8 @@ export function verdictsOn(
       // More room would not help in a pool at its limit.
       verdicts.push({ host, passed, veto: { code: 'PoolLimit', detail: pool } });
     } else if (veto === undefined) {
-      // The task fits on the agent, so only a quota can refuse it.
+      // The task fits on the agent, so only a quota can refuse it. A limit of the whole cluster is
+      // no fault of this agent, and gives no verdict.
       const byQuota = isAtLimit ? undefined : quotaVetoOn(host);
       if (byQuota === undefined) continue;
       const details = () => quotaDetails(simulation, group, host, byQuota);
@@ -128,8 +127,9 @@ function whyNotLent(
   group: TaskGroup,
   host: AgentHost,
 ): WaitCause | undefined {
-  const lent = ifAllWereLent(quota);
-  if (lent && !quotaVeto(lent, requestOn(host, group)))
+  // Undefined if no unused guarantee is kept for a framework, so that lending would change nothing.
+  const ifLent = ifAllWereLent(quota);
+  if (ifLent && !quotaVeto(ifLent, requestOn(host, group)))
     return { code: 'GuaranteeKeptForFramework' };
   const { protectedBy, ...unprotected } = group;
   if (protectedBy === undefined || quotaVeto(quota, requestOn(host, unprotected))) return undefined;

@@ -32,13 +32,13 @@ interface Options extends GuestTools, RoleTaskSources {
 
 /** Limits span namespaces, so one reconcile decides about all Pods. */
 const KEY = 'all';
-/** No event says that quota has become free, so the controller polls: faster while a Pod has a promise. */
+/** No event says that quota has become free, so this polls: faster while it reserves any quota. */
 const CHECK_MS = { promised: 1_000, waiting: 5_000 };
 const REST_MS = 100;
 const WRITES_AT_ONCE = 16;
-/** The cache shows an eviction within this time. A Pod that refused one is left alone for as long. */
+/** The cache shows an eviction within this time. A refused eviction is not repeated for as long. */
 const MEMORY_MS = 30_000;
-const MAX_VICTIMS = 10_000;
+const MAX_REMEMBERED_VICTIMS = 10_000;
 
 const uidOf = ({ pod }: TaskView): string => pod.metadata.uid ?? '';
 
@@ -53,13 +53,13 @@ export class DaemonController implements Controller {
   readonly concurrency = 1;
   readonly watches: readonly Watch[];
   readonly #options: Options;
-  /** By Pod uid. */
+  /** The results of the evictions of the last `MEMORY_MS`, by the victim's uid. */
   readonly #evictions: ExpiringCache<'stopped' | 'refused'>;
 
   constructor(options: Options) {
     const { pods, quotas } = options.world;
     this.#options = options;
-    this.#evictions = new ExpiringCache(options.clock, MAX_VICTIMS);
+    this.#evictions = new ExpiringCache(options.clock, MAX_REMEMBERED_VICTIMS);
     this.watches = [
       watch(pods, ({ object }) => (hasAdmissionGate(object) && daemonNodeOf(object) ? [KEY] : [])),
       watch(quotas, (event) =>
@@ -75,7 +75,8 @@ export class DaemonController implements Controller {
     const steps = this.#decide(waiting);
     const roomless = steps.filter(({ kind }) => kind === 'awaitRoom');
     daemons.awaitingRoom = new Set(roomless.map(({ task }) => uidOf(task)));
-    // A Pod gets its promise before it is admitted, so that no other start takes the quota meanwhile.
+    // Reserve quota before admitting, so that no other start takes it meanwhile. The step `wait`
+    // releases the quota, because its Pod would not fit the limits even after evictions.
     for (const { task, kind } of steps) daemons.promise(task, kind !== 'wait');
     await tryEach(steps, (step) => this.#apply(step), WRITES_AT_ONCE);
     const isPromised = steps.some(({ kind }) => kind !== 'wait');
@@ -86,7 +87,8 @@ export class DaemonController implements Controller {
   #decide(waiting: readonly TaskView[]): readonly DaemonStep[] {
     const { daemons, consumption } = this.#options;
     const { use, ledger } = consumption();
-    // A Pod that has just ended keeps its quota until its replacement exists.
+    // A Pod that has just ended keeps its quota until its replacement exists. Both have the same
+    // `slotOf`: their DaemonSet and node.
     const ended = new Map(daemons.recentlyEnded().map((task) => [slotOf(task), task]));
     const replacements = waiting.filter((task) => ended.has(slotOf(task)));
     const others = waiting.filter((task) => !ended.has(slotOf(task)));
@@ -97,6 +99,7 @@ export class DaemonController implements Controller {
       replacements,
       others,
       promised: [...daemons.admitted(), ...ended.values()],
+      // The promises to DaemonSets are listed above or decided anew, and must not count twice.
       consumption: { use, ledger: withoutDaemons(ledger) },
       wouldPreempt: (task, admitted) => this.#wouldPreempt(task, admitted),
       tasksOf(role) {
@@ -127,7 +130,7 @@ export class DaemonController implements Controller {
 
   async #admit(pod: GuestPod): Promise<void> {
     const { kube, clock } = this.#options;
-    // The chart's policy lets nobody resize an unplaced Pod until it is bound.
+    // `unplaced`: Mezzo chooses no node. The chart's policy forbids a resize until it is bound.
     const task = { group: needsOf(pod).group, instance: 0, unplaced: true } as const;
     const admitted = asAdmittedGuest(pod, task, clock.nowMs());
     const patch = admitPatch(pod, admitted);

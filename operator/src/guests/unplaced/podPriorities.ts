@@ -19,7 +19,10 @@ const NONE: ReadonlyMap<string, readonly Pod[]> = new Map();
  */
 export class PodPriorities {
   readonly #ownNamespace: string;
-  /** By priority and uid: Pods that give way (pause Pods), infrastructure, and Pods without a role. */
+  /**
+   * By priority and uid: Pods that give way (such as pause Pods), infrastructure, and Pods without
+   * a role. No Pod in Mezzo's own namespace is expendable.
+   */
   readonly #expendable = new Map<number, Map<string, Pod>>();
   /** The number of all other tasks, by priority, role and node. */
   readonly #tasks = new Map<number, Map<string, Map<string, number>>>();

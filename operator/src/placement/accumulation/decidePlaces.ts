@@ -28,7 +28,10 @@ export interface PlacesInput {
    * by not reading the agent's tasks.
    */
   readonly hasEnding: (agent: AllocatorAgent) => boolean;
-  /** Whether another role would reclaim the room of an instance that is placed in the forecast. */
+  /**
+   * Whether another role would reclaim the room of an instance that is placed in the forecast.
+   * `mayEndFirst` lists the tasks whose room the instance may get instead (`endingNoLater`).
+   */
   readonly wouldBeReclaimed: (instance: Placed, mayEndFirst: () => readonly TaskView[]) => boolean;
 }
 
@@ -49,13 +52,12 @@ export interface Places {
 
 /** A trial may fail on this many agents, and on one more for each instance that it has placed. */
 const MAX_FAILURES = 32;
-/** The visits that one check of an agent costs. */
+/** What one check of an agent adds to `forecast.visits`, the count of the search's work. */
 const CHECK_VISITS = 20;
 
 interface AgentChoice {
-  /** The agents for the first batch. */
+  /** The agents for the first batch. Later batches may use any agent that `isOpen`. */
   readonly agents: readonly AllocatorAgent[];
-  /** Says which other agents the later batches may use. */
   readonly isOpen: (agent: AllocatorAgent) => boolean;
 }
 
@@ -100,15 +102,15 @@ function soonestDomain(
   return soonest?.domain ?? [];
 }
 
+/** An agent has one estimate, and so gets one try, for each instance that it could take. */
 function tryAmong(input: PlacesInput, agents: readonly AllocatorAgent[], count: number): Trial {
   const estimates = agents.flatMap((agent) => estimateFits(input, agent, count));
   return tryPlaces(input, bestFirst(input, estimates), count);
 }
 
 /**
- * Returns a shortlist of the best agents. The list is long enough for `decidePlaces` to place
- * `count` instances, and has `spare` extra entries. The generator yields after each agent, so that
- * the caller can let other work run.
+ * Returns the best agents: `count` for the instances, `count + MAX_FAILURES` on which a trial may
+ * fail, and `spare` more. It yields after each agent, so that the caller can let other work run.
  */
 export function* shortlistPlaces(
   input: PlacesInput,
@@ -172,7 +174,8 @@ function tryPlaces(input: PlacesInput, places: readonly AllocatorAgent[], count:
   const { forecast, group } = input;
   const placed: Placed[] = [];
   const awaited: TaskView[] = [];
-  // `inRounds` may try an agent in several rounds. This map has each agent's last failed round.
+  // Under a topology spread, or for a gang of unlike parts, one placed instance can make a failed
+  // agent usable. `inRounds` then tries it in a further round. This map has its last failed round.
   const failedIn = new Map<AllocatorAgent, number>();
   const inTheWay = tasksInTheWay(input);
   inRounds(group, places, (agent, round) => {
@@ -194,7 +197,7 @@ function tryPlaces(input: PlacesInput, places: readonly AllocatorAgent[], count:
     forecast.unplace(last);
     placed.pop();
   }
-  forecast.forget(group);
+  forecast.forget(group); // Drops only a cache. The instances stay placed until `undoTrials`.
   return { placed, awaited };
 }
 
@@ -286,10 +289,7 @@ function byEnd(input: PlacesInput, tasks: readonly TaskView[]): TaskView[] {
     );
 }
 
-/**
- * The rounding step for guessing when a task ends. If a task has no time limit, Mezzo guesses that
- * its remaining run time equals its age.
- */
+/** A task without a time limit is guessed to run for as long again, rounded up to this step. */
 const GUESS_MS = 1_800_000;
 
 function expectedEnd({ endOf, nowMs }: PlacesInput, task: TaskView): number {
@@ -306,10 +306,7 @@ export const compareTimes = (left: number, right: number): number =>
 interface FitEstimate {
   readonly agent: AllocatorAgent;
   readonly expectedMs: number;
-  /**
-   * How much room the agent lacks now, measured in instances. The resource with the largest
-   * shortage decides.
-   */
+  /** The largest shortage of one resource now, in instances: 0.5 if 2 of 4 CPUs are missing. */
   readonly lack: number;
   /**
    * The creation time of the oldest task that must end before the instance fits. A later time is
@@ -318,10 +315,7 @@ interface FitEstimate {
   readonly oldestMs: number;
 }
 
-/**
- * Estimates when each additional instance will fit on the agent, for up to `most` instances. The
- * estimate considers only resources.
- */
+/** Estimates, by resources alone, when each of up to `most` further instances fits on the agent. */
 function estimateFits(
   input: PlacesInput,
   agent: AllocatorAgent,

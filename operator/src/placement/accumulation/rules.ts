@@ -10,10 +10,7 @@ import { booksFor } from '../preemption/rights.ts';
 import type { PreemptionState } from '../preemption/state.ts';
 import { LIMIT_CHECKS, quotaVeto } from '../quotaChecks.ts';
 
-/**
- * Two task groups that compete for room. The room is being accumulated for `accumulating`, and the
- * waiting `group` wants to use it.
- */
+/** The waiting `group` wants to use room that is being accumulated for `accumulating`. */
 interface Rivalry {
   readonly state: PreemptionState;
   readonly group: TaskGroup;
@@ -24,10 +21,7 @@ interface Rivalry {
   readonly pool: string;
   /** The time by which `accumulating` will have all its room, if that is known. */
   readonly startsByMs: number | undefined;
-  /**
-   * True if `group` belongs to a service or a running gang, and all tasks of that workload were
-   * running when `accumulating` began to accumulate room.
-   */
+  /** True for a service or running gang all of whose tasks ran when the accumulation began. */
   readonly isEstablished?: boolean;
   /**
    * True if `accumulating` has a burst, and `group` must first look for other room, even if it is a
@@ -47,7 +41,10 @@ const MAY_USE_ACCUMULATED: { readonly [reason: string]: (rivalry: Rivalry) => bo
   /** The group only replaces a task that ran before the accumulation began. */
   Established: ({ isEstablished = false, awaitsOtherRoom }) => isEstablished && !awaitsOtherRoom,
   Guarantee: hasBetterGuarantee,
-  /** The group would get the room by reclaim anyway. */
+  /**
+   * The group would get the room by reclaim anyway. That does not count if `accumulating` is due
+   * the next free room (`isServedFirst`), for example because it was evicted.
+   */
   FairShare: (rivalry) =>
     !yieldsToBurst(rivalry) &&
     !rivalry.state.forecast.isServedFirst(rivalry.accumulating) &&
@@ -85,7 +82,7 @@ function goesFirstInRole({ state: { forecast }, group, accumulating }: Rivals): 
  * a higher tier, and while reclaim is off.
  */
 function hasBetterGuarantee({ state: { forecast }, group, accumulating, pool }: Rivals): boolean {
-  const books = forecast.guarantees;
+  const books = forecast.guarantees; // Undefined if no role has a guarantee.
   if (books === undefined || group.role === accumulating.role) return false;
   const isGuaranteed = (own: TaskGroup, other: TaskGroup): boolean =>
     new Taker(books.in(pool), books.classOfWaiting(own)).levelTo(other.role).isGuaranteed;
@@ -104,7 +101,7 @@ const yieldsToBurst = ({
 
 /** Whether `group` could reclaim the accumulating task as soon as that task had started. */
 function couldReclaim({ state, group, accumulating, pool }: Rivals): boolean {
-  const books = booksFor(state, group);
+  const books = booksFor(state, group); // Undefined if the group does not evict by reclaim.
   if (books === undefined) return false;
   const book = books.in(pool);
   const waiting = books.classOfWaiting(group);
@@ -120,10 +117,12 @@ function couldReclaimInstead({ state, group, accumulating, pool }: Rivals): bool
   const books = accumulating.tier === 'preemptible' ? booksFor(state, group) : undefined;
   if (books === undefined || accumulating.role === group.role) return false;
   const takerFor = (own: TaskGroup) => new Taker(books.in(pool), books.classOfWaiting(own));
-  const { limitOf } = quotaVeto(state.forecast.quota, { ...group, pool }, LIMIT_CHECKS) ?? {};
+  const { limitOf: roleAtLimit } =
+    quotaVeto(state.forecast.quota, { ...group, pool }, LIMIT_CHECKS) ?? {};
+  // `coverAt` is the guarantee or share by which a task may reclaim where the roles' paths part.
   const mayReclaimToo = coverAt(takerFor(accumulating).levelTo(group.role)) !== undefined;
   if (mayReclaimToo) {
-    const isAtCommonLimit = limitOf !== undefined && isWithin(accumulating.role, limitOf);
+    const isAtCommonLimit = roleAtLimit !== undefined && isWithin(accumulating.role, roleAtLimit);
     if (!isAtCommonLimit) return false;
   }
   const taker = takerFor(group);

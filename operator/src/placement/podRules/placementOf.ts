@@ -153,10 +153,7 @@ function withKeys(
   return { ...selector, matchExpressions: [...(selector.matchExpressions ?? []), ...added] };
 }
 
-/**
- * Builds one requirement for each label key, using the Pod's own value of that label. Skips the
- * keys that the Pod does not have.
- */
+/** Builds a requirement from the Pod's own value of each key. Skips the keys that it lacks. */
 const sameLabels = (
   keys: readonly string[] | undefined,
   labels: Labels,

@@ -31,16 +31,16 @@ const ROLES_PER_LOSS = 20;
 export class RoleShares {
   readonly #forecast: Forecast;
   readonly #roles: readonly RoleSpec[];
-  /** Both are set for the shares in one pool. */
+  /** For the shares in one pool: those in the cluster, and the pool. Otherwise both are unset. */
   readonly #cluster: RoleShares | undefined;
   readonly #pool: string | undefined;
-  /** For each role, the share of each of its ancestors from the top down, and last its own. */
+  /** For each role, the shares of the subtrees from the top down to it, then of its own tasks. */
   readonly #shares = new Map<string, readonly number[]>();
   readonly #held = new Map<string, Resources>();
   /** The calls of `noteLoss` that are not yet applied to the sums in `#held`. */
   #unsummed: { readonly task: TaskView; readonly by: 1 | -1 }[] = [];
   #unsortedLosses = 0;
-  #places: ReadonlyMap<string, number> | undefined;
+  #positions: ReadonlyMap<string, number> | undefined;
 
   constructor(
     forecast: Forecast,
@@ -57,9 +57,9 @@ export class RoleShares {
   noteLoss(task: TaskView, by: 1 | -1): void {
     this.#unsummed.push({ task, by });
     this.#unsortedLosses += 1;
-    const isSortDue = this.#unsortedLosses * ROLES_PER_LOSS >= (this.#places?.size ?? 0);
+    const isSortDue = this.#unsortedLosses * ROLES_PER_LOSS >= (this.#positions?.size ?? 0);
     if (isSortDue) {
-      this.#places = undefined;
+      this.#positions = undefined;
       this.#unsortedLosses = 0;
       this.#shares.clear();
     }
@@ -67,8 +67,8 @@ export class RoleShares {
 
   /** Returns a role's position when the roles are sorted by share. The highest share has position 0. */
   placeOf(role: string): number {
-    this.#places ??= this.#orderRoles();
-    return this.#places.get(role) ?? 0;
+    this.#positions ??= this.#orderRoles();
+    return this.#positions.get(role) ?? 0;
   }
 
   /**
@@ -77,6 +77,7 @@ export class RoleShares {
    * level, a role within its guarantee ranks below a role that is not.
    */
   compareShares(left: string, right: string): number {
+    // `compareDamage` compares any two lists of numbers, at the first number that differs.
     return compareDamage(this.#sharesOf(left), this.#sharesOf(right));
   }
 
@@ -93,7 +94,7 @@ export class RoleShares {
   #shareOf(path: string): number {
     const weightMilli = effectiveWeightMilli(this.#roles, path);
     const total = totalsByPool(this.#forecast.agents).get(this.#pool);
-    const { share } = dominantShare(this.#heldNow().get(path) ?? {}, total ?? {});
+    const { share } = dominantShare(this.#heldAfterLosses().get(path) ?? {}, total ?? {});
     // Subtracting 1 ranks a role within its guarantee below the roles that are not.
     return share / weightMilli - (this.#isGuaranteed(path) ? 1 : 0);
   }
@@ -101,7 +102,7 @@ export class RoleShares {
   /** Whether a role is within its guarantee of a resource that it uses, in this pool or the cluster. */
   #isGuaranteed(path: string): boolean {
     const { guarantees = {} } = specsByPath(this.#roles).get(path) ?? {};
-    const held = this.#heldNow().get(path) ?? {};
+    const held = this.#heldAfterLosses().get(path) ?? {};
     for (const name in guarantees) {
       const isUsed = name in held || isEmpty(held);
       if (isUsed && amountOf(held, name) <= amountOf(guarantees, name)) return true;
@@ -124,7 +125,7 @@ export class RoleShares {
    * Returns the resources that each role uses once the victims have ended. The entry for a role
    * includes its sub-roles, and the entry for `ownPath(role)` does not.
    */
-  #heldNow(): ReadonlyMap<string, Resources> {
+  #heldAfterLosses(): ReadonlyMap<string, Resources> {
     const isFirstCall = this.#held.size === 0;
     if (isFirstCall)
       for (const kind of this.#forecast.index.kinds())

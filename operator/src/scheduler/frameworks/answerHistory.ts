@@ -16,10 +16,7 @@ import {
 } from './decideBackOff.ts';
 import type { Need } from './needs.ts';
 
-/**
- * Unused room is remembered for as long as the framework has refused further offers of it, within
- * these bounds.
- */
+/** Unused room is remembered while the framework refuses offers of it, within these bounds. */
 const REMEMBER = { minMs: 300_000, maxMs: 3_600_000 };
 /** Maximum number of unused rooms per pool. Those with the most CPU are kept. */
 const MAX_UNUSED = 16;
@@ -35,13 +32,18 @@ interface UnusedRoom {
  * - the size of the framework's last task;
  * - the sizes of the rooms that it has recently left unused, by pool;
  * - the tasks that it has named in a REQUEST call, but *passed over* when an offer had room for them;
- * - the back-off after unused room, and the `search` of the pools that follows it
- *   (`decideBackOff.ts`).
+ * - the back-off (`decideBackOff.ts`).
+ *
+ * An *attempt* makes room for the framework. If the room stays unused, Mezzo *backs off*: it pauses
+ * for 5 minutes, the next time for 25, and so on. With a REQUEST, attempts then go on for ever.
+ * Without one, a *search* follows the pause: each pool gets one attempt, and Mezzo *gives up* in
+ * the pools where that fails. `afterSignOfWork` ends pause and search, but remembers repeated
+ * attempts, so that the next pause is longer. Setting `backOff` to undefined forgets those too.
  */
 export class AnswerHistory {
   /** The size of the framework's last task that is not revocable. */
   lastTask: Resources | undefined;
-  /** The value of `lastTask` that the Framework's status has stored for a new leader. */
+  /** The `lastTask` in the Framework's status, for a new leader. Other classes maintain it. */
   storedTask: Resources | undefined;
   launchedAtMs = Number.NEGATIVE_INFINITY;
   /** True once the framework has launched a revocable task. */
@@ -50,7 +52,7 @@ export class AnswerHistory {
   /**
    * Mezzo may *cut* an offer to the size of one task. If the framework cannot use the cut offer, its
    * task may need the whole room. This map then has that room, by pool, and offers there are not cut.
-   * An entry ends with a launch, or with an unused offer of the whole size.
+   * `offerUse.ts` adds the entries, and deletes one after a launch or an unused uncut offer.
    */
   readonly neededWhole = new Map<string, Resources>();
   readonly #role: RolePath;
@@ -85,10 +87,7 @@ export class AnswerHistory {
       this.backOff = afterSignOfWork(this.backOff, this.#clock.nowMs());
   }
 
-  /**
-   * The call SUPPRESS says that the framework has no work. That explains the unused room, so the
-   * search ends.
-   */
+  /** The call SUPPRESS says "no work", which explains the unused room. Only the search ends. */
   noteSuppressed(): void {
     if (this.backOff?.search === undefined) return;
     const { search: _, ...backOff } = this.backOff;
@@ -98,8 +97,8 @@ export class AnswerHistory {
   /** Drops the back-off if its search was for another framework id or task size. */
   forgetSearchUnlessOf(subject: SearchSubject): void {
     if (this.backOff?.search === undefined) return;
-    const { unused: _, ...searched } = this.backOff.search;
-    if (!equalJson(searched, subject)) this.backOff = undefined;
+    const { unused: _, ...formerSubject } = this.backOff.search;
+    if (!equalJson(formerSubject, subject)) this.backOff = undefined;
   }
 
   forgetUnused(): void {
@@ -153,14 +152,14 @@ export class AnswerHistory {
   }
 
   /**
-   * A new Pod ends the back-off. But a small one does not excuse a large room that the framework has
-   * requested and left unused: otherwise each small launch would cost the victims of a large task.
+   * A new Pod ends the pause. But it must justify the wasted room, by using at least half of one
+   * resource. Otherwise each small launch would cost the victims of a large task.
    */
   noteNewPod(size: Resources, isInHeldRoom: boolean): void {
     if (this.backOff === undefined) return;
     const isTooSmall = this.#wasted !== undefined && !justifies(size, this.#wasted);
     if (isTooSmall) return;
-    // The framework has used the room of a further attempt, so the earlier attempts count no more.
+    // If the Pod uses room that was made for it after failed attempts, these are forgotten.
     const hasPaidOff =
       isInHeldRoom && (hasGivenUpAnywhere(this.backOff) || this.#wasted !== undefined);
     this.backOff = hasPaidOff ? undefined : afterSignOfWork(this.backOff, this.#clock.nowMs());
@@ -175,7 +174,7 @@ export class AnswerHistory {
     if (this.pausedUntilMs !== undefined && !justifies(used, held)) return;
     const attempt = { role: this.#role, held, used, nowMs: this.#clock.nowMs() };
     this.backOff = decideBackOff(this.backOff, attempt);
-    this.#wasted = this.backOff && held;
+    this.#wasted = this.backOff && held; // No back-off means that the room was used well.
   }
 
   /** Notes that the framework has left room unused for which it had sent no REQUEST. */

@@ -71,7 +71,8 @@ export function gatherSuccessorFacts(
     hasOtherRevision:
       successorPod !== undefined && revisionOf(successorPod) !== revisionOf(old.pod),
     roomFor: (request) => roomOnAgent(sources, replacement, request),
-    // True if a Pod's rules exclude the old agent. `former` is a Pod that a rollback would bring back.
+    // True if the old agent is ruled out for the successor or, with `former`, for a Pod with the
+    // old Pod's rules, which a rollback would bring back.
     isClosedTo: (pod) => {
       const node = world.nodes.get({ name: old.agent });
       if (!node || !pending) return false;
@@ -89,7 +90,8 @@ function liveOldTask({ pods }: World, { old, cause }: Replacement): TaskView | u
   const pod = pods.get(old.pod.metadata);
   if (pod === undefined || pod.metadata.uid !== old.pod.metadata.uid) return undefined;
   const task = taskViewOf(pod);
-  // The node of a guest may be reported as down only after the guest's deletion.
+  // A guest's node may be reported as down only after the guest's deletion, so `cause` can miss it.
+  // A numbered guest, as of a StatefulSet, is left out: its successor needs its name.
   const mayBeLost =
     CAUSES[cause].isLost || (pod.guest && !ownerKindOf(pod.guest.owner).succession.isNumbered);
   return task.terminal || (mayBeLost && isLostWithNode(pod)) ? undefined : task;
@@ -136,8 +138,8 @@ function roomOnAgent(
     task.pod.guest === undefined ||
     hasNode(task.pod) ||
     all.get({ ...task, jobKey: task.jobKey ?? '' }) !== undefined;
-  const ownSlots = figures.ledger.tasks.length - ofOtherInstances.length;
-  const hasPodSlot = slotsLeft(world, agent, figures.ledger) + ownSlots > 0;
+  const ownPodSlots = figures.ledger.tasks.length - ofOtherInstances.length;
+  const hasPodSlot = slotsLeft(world, agent, figures.ledger) + ownPodSlots > 0;
   const isCrowded = !fitsBeside(ofOtherInstances);
   const hasRoom = hasPodSlot && (!isCrowded || fitsBeside(ofOtherInstances.filter(keepsItsRoom)));
   return { isCrowded, fits: hasRoom };

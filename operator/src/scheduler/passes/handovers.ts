@@ -88,9 +88,10 @@ export class Handovers {
     for (const victim of victims) {
       if (victim.agent !== agent.id || forecast.handedOver.has(victim)) continue;
       const part = this.#takeOver(handover, victim, victim.resources);
-      // The forecast needs the part too, in case a search puts the victim back.
+      // A search may put the victim back into the forecast, which must not count this part twice.
       forecast.handedOver.set(victim, part);
     }
+    // Without quotas there is nothing to correct.
     const leaving = this.#use === undefined ? [] : forecast.leavingFrom(agent.id);
     if (leaving.length > 0) this.#takeOverFromOthers(handover, leaving);
     this.#uncharged.push(handover);
@@ -121,6 +122,7 @@ export class Handovers {
   allows(group: TaskGroup, agent: AllocatorAgent, { yieldsTo }: HoldPurpose): boolean {
     const request = { ...group, agent };
     const veto = quotaVeto(this.#forecast.quotaNow, request);
+    // With `limitOf`, the guarantee needs room below a role's limit, where both charges are right.
     const lacksOnlyFreeRoom = veto?.code === 'HeldForGuarantee' && veto.limitOf === undefined;
     if (!lacksOnlyFreeRoom) return false;
     // Such a hold keeps its room even against a guarantee, so the guarantee gains nothing if the task waits.

@@ -29,7 +29,7 @@ export class LastOutcomes {
   // `publish` derives the next three fields from `#outcomes`.
   /** The failed search that each workload was last asked to report. */
   readonly #failureByJob = new Map<string, Outcome>();
-  #forgoing: ReadonlySet<string> = new Set();
+  #jobsForgoingVictims: ReadonlySet<string> = new Set();
   #unmetNeeds: ReadonlySet<string | undefined> = new Set();
 
   constructor(tools: PlanTools) {
@@ -42,8 +42,9 @@ export class LastOutcomes {
 
   /** If the workload's last search for room failed, returns the reason. */
   whyNot(group: TaskGroup): NoPlan | undefined {
+    // The key of the group's innermost queue is its `searchKeyOf`.
     const own = this.#outcomes.get(queuesOf(group).at(-1) ?? '');
-    // The groups of a framework may differ even in their role, so none answers for another.
+    // A framework's groups, which have `offer`, may differ even in role: none answers for another.
     if (group.offer) return own?.noPlan;
     // A job may ask about a group that has not searched in this form: a constraint with `perAgent`
     // gives each instance its own group, and a wait narrows the agents of a group.
@@ -52,7 +53,7 @@ export class LastOutcomes {
 
   /** True if the workload may not preempt now, although evictions would make room for it. */
   forgoesVictims(jobKey: string): boolean {
-    return this.#forgoing.has(jobKey);
+    return this.#jobsForgoingVictims.has(jobKey);
   }
 
   /** True if a group with the same needs has searched in vain. */
@@ -146,12 +147,13 @@ export class LastOutcomes {
 
   #publishForgoing(): void {
     const { workloads } = this.#tools;
-    const wereForgoing = this.#forgoing;
-    this.#forgoing = new Set(
+    const wereForgoing = this.#jobsForgoingVictims;
+    this.#jobsForgoingVictims = new Set(
       [...this.#outcomes.values()].flatMap((each) => (each.forgoesVictims ? each.jobKey : [])),
     );
-    for (const key of [...wereForgoing, ...this.#forgoing])
-      if (wereForgoing.has(key) !== this.#forgoing.has(key)) workloads.get(key)?.requestReport();
+    for (const key of [...wereForgoing, ...this.#jobsForgoingVictims])
+      if (wereForgoing.has(key) !== this.#jobsForgoingVictims.has(key))
+        workloads.get(key)?.requestReport();
   }
 
   #publishFailures(): void {
@@ -163,6 +165,7 @@ export class LastOutcomes {
       const failure = failures.get(key);
       const warning = warningOf(failure);
       const hasSameCauses = equalJson(failure?.noPlan?.causes, before?.noPlan?.causes);
+      // A blocked search gives no warning while mere waiting may bring it more possible victims.
       const beginsToWarn = hasSameCauses && Boolean(warning) && !warningOf(before);
       if (hasSameCauses && !beginsToWarn) continue;
       if (failure === undefined) this.#failureByJob.delete(key);

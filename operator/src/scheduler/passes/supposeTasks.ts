@@ -19,7 +19,7 @@ export interface SupposedTasks {
 
 /**
  * Returns tools that see the supposed tasks. They have their own index and caches, so the real
- * passes are not affected. The index is empty until `shares` has caught up.
+ * passes are not affected. The index is empty until the caller runs `shares.catchUp()`.
  */
 export function supposeTasks(tools: PlanTools, supposed: SupposedTasks): PlanTools {
   const allWaiting = [...tools.waiting(), ...supposed.waiting];
@@ -42,11 +42,11 @@ type Allocation = PlanTools['allocation'];
 /** Returns a view of the allocation in which these tasks replace the real ones of the same key. */
 function withRunning(real: Allocation, running: readonly TaskView[]): Allocation {
   const { snapshot, ledger } = real.snapshot();
-  const changed = Map.groupBy(running, ({ agent }) => agent);
+  const supposedOn = Map.groupBy(running, ({ agent }) => agent);
   const tasksOn = new Map<AgentId, readonly TaskView[]>();
   const agents = snapshot.agents.map((agent) => {
     const before = real.tasksOn(agent.id);
-    const supposed = changed.get(agent.id) ?? [];
+    const supposed = supposedOn.get(agent.id) ?? [];
     tasksOn.set(agent.id, [...without(before, supposed), ...supposed]);
     // An agent's total leaves out the requests of Pods that are no tasks. Add those that become tasks.
     const added = without(supposed, before).map(({ resources }) => resources);
@@ -62,6 +62,7 @@ function withRunning(real: Allocation, running: readonly TaskView[]): Allocation
     snapshot: () => gathered,
     roles: () => snapshot.roles,
     tasksOn: (agent) => tasksOn.get(agent) ?? [],
+    // This cluster never changes, so each agent is reported once, and there is nothing to stop.
     followAgents(onChange) {
       for (const { id } of agents) onChange(id);
       return () => undefined;

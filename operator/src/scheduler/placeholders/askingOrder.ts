@@ -9,34 +9,35 @@ export const ASKING_MINUTES = 15;
  */
 export class AskingOrder {
   /** For each owner, the time since which it has had placeholders. A launch resets it. */
-  readonly #startedMs = new Map<string, number>();
-  /** The time at which each owner was last moved to the back of the order. */
-  readonly #endedMs = new Map<string, number>();
+  readonly #askingSinceMs = new Map<string, number>();
+  readonly #movedBackAtMs = new Map<string, number>();
 
   /** Returns the owner's sort key. An owner with a lower value gets placeholders first. */
   rankOf(key: string): number {
-    return this.#endedMs.get(key) ?? 0;
+    return this.#movedBackAtMs.get(key) ?? 0;
   }
 
   noteLaunch(key: string): void {
-    this.#startedMs.delete(key);
+    this.#askingSinceMs.delete(key);
   }
 
   /** Resets the sort key of every owner that is not in `waiting`. */
   keep(waiting: ReadonlySet<string>): void {
-    for (const key of this.#endedMs.keys()) if (!waiting.has(key)) this.#endedMs.delete(key);
+    for (const key of this.#movedBackAtMs.keys())
+      if (!waiting.has(key)) this.#movedBackAtMs.delete(key);
   }
 
   /** Moves the owners whose time is up to the back, and returns them. `asking` have placeholders now. */
   advance(asking: ReadonlySet<string>, nowMs: number): readonly string[] {
-    for (const key of this.#startedMs.keys()) if (!asking.has(key)) this.#startedMs.delete(key);
+    for (const key of this.#askingSinceMs.keys())
+      if (!asking.has(key)) this.#askingSinceMs.delete(key);
     const ended: string[] = [];
     for (const key of asking) {
-      const startedMs = this.#startedMs.get(key);
-      if (startedMs === undefined) this.#startedMs.set(key, nowMs);
+      const startedMs = this.#askingSinceMs.get(key);
+      if (startedMs === undefined) this.#askingSinceMs.set(key, nowMs);
       else if (nowMs - startedMs >= ASKING_MINUTES * 60_000) {
-        this.#startedMs.delete(key);
-        this.#endedMs.set(key, nowMs);
+        this.#askingSinceMs.delete(key);
+        this.#movedBackAtMs.set(key, nowMs);
         ended.push(key);
       }
     }

@@ -30,8 +30,8 @@ const MAX_REMEMBERED = 1_000;
  * Enlarges placeholders by the *overhead* of `perAgent` jobs. These run on every node, and an
  * autoscaler does not know them, so it may add a node that is too small for the task.
  *
- * Each overhead is remembered until a `perAgent` job changes. The autoscaler removes the node that
- * showed the overhead, and must not add such a node again.
+ * The overhead shows only while such a node exists. The autoscaler soon removes the useless node,
+ * and must not add another. So each overhead is remembered until a `perAgent` job changes.
  */
 export class PerAgentRoom {
   readonly #overheads = new BoundedMap<string, Resources>(MAX_REMEMBERED);

@@ -38,7 +38,7 @@ export interface PrecedenceSources extends Pick<SchedulerTools, 'world' | 'clock
   readonly offers: AllocationState['offersAndParts'];
 }
 
-/** Use an instance for one round of turns. */
+/** It caches the books and the frameworks' demand, so use an instance for one round of turns. */
 export class Precedence {
   readonly #sources: PrecedenceSources;
   readonly #comingReclaims: ComingReclaims;
@@ -98,9 +98,9 @@ export class Precedence {
     const books = this.#currentBooks();
     const book = books.in(pool);
     const waitingClass = books.classOfWaiting(waiting.group);
-    const hasEvictionRule = (): boolean =>
+    const mayReclaim = (): boolean =>
       ruleOnceStarted(book, waitingClass, books.classOfWaiting(starting)) !== undefined;
-    return book.supposing(waitingClass, startedBefore, hasEvictionRule);
+    return book.supposing(waitingClass, startedBefore, mayReclaim);
   }
 
   /**
@@ -113,6 +113,7 @@ export class Precedence {
     const books = this.#currentBooks();
     const book = books.in(this.#poolOf(agent));
     const startingClass = books.classOfWaiting(starting);
+    // An evicted task whose replacement is not pending yet brings `levels`: what it will be owed.
     const reclaimers = reclaims.flatMap(({ taskClass, levels }) =>
       ruleOnceStarted(book, taskClass, startingClass, levels) ? taskClass : [],
     );
@@ -196,6 +197,7 @@ export function exposedFrameworks(sources: PrecedenceSources): readonly TaskGrou
   const groups = frameworkDemandsByGroup(sources).map(groupOf);
   const hasSeveralFrameworks = groups.some(({ jobKey }) => jobKey !== groups[0]?.jobKey);
   if (!hasSeveralFrameworks) return [];
+  // A waiting production task endangers all lower tiers. Otherwise the only danger is reclaim.
   return groups.some(preemptsByTier)
     ? groups.filter(({ tier }) => tier !== 'production')
     : groups.filter((group) => isExposed(sources.workloads, sources.roles(), group));

@@ -30,6 +30,7 @@ export function decidePause(records: readonly Preemption[], nowMs: number): Wait
   const last = records.findLast(({ moves }) => moves === undefined);
   if (last?.phase !== 'Abandoned' || attemptOf(last) < FREE_ATTEMPTS) return undefined;
   if (last.reason === BLOCKED) return undefined;
+  // A record without a `reason` tells of a stuck victim only in its message.
   if (last.reason === VICTIM_STUCK || (!last.reason && isStuckVictimMessage(last.message)))
     return undefined;
   const untilMs =

@@ -15,10 +15,7 @@ export interface BorrowingTask {
   /** The task's recent usage, or 0 if unknown. */
   readonly usedMillis: number;
   readonly usedBytes: number;
-  /**
-   * True if the task uses more memory than it requested. This can happen if it is BestEffort, or
-   * if its limit is above its request.
-   */
+  /** True if it uses more memory than it requested, as BestEffort or a higher limit allows. */
   readonly isGreedy: boolean;
   readonly isEssential: boolean;
   /** True if its eviction has begun, but the Pod is not yet seen to stop. */
@@ -26,10 +23,7 @@ export interface BorrowingTask {
 }
 
 export interface Revocation {
-  /**
-   * Tasks in order of preference. If a PodDisruptionBudget protects a task, the next task is
-   * evicted instead.
-   */
+  /** In order of preference. If a PodDisruptionBudget protects one, the next goes instead. */
   readonly victims: readonly BorrowingTask[];
   /** The reason for the eviction, shown in the statuses of the task and of its job. */
   readonly why: string;

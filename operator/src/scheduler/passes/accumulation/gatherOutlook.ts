@@ -21,9 +21,11 @@ export function gatherOutlook({ clock, workloads, shares }: PlanTools, pass: Pas
   const hasWaitedLong = ({ group, sinceMs }: Contender['tasks'][0]) =>
     nowMs - sinceMs >= ACCUMULATE_AFTER_MS ||
     workloads.get(group.jobKey)?.framework?.mayHaveWaitedBefore(sinceMs);
+  // `runnable` counts the waiting tasks that could run if their workload were alone in the cluster.
+  // Its running tasks keep their places only if they `stay`.
   const noTaskStays = () => false;
-  const mayReclaim = ({ tasks, stopsNothing }: Contender) =>
-    !stopsNothing &&
+  const mayReclaim = ({ tasks, stopsNothing: mayNotPreempt }: Contender) =>
+    !mayNotPreempt &&
     needsReclaim(tasks[0].group) &&
     hasWaitedLong(tasks[0]) &&
     shares.runnable(tasks[0].group, tasks.length, noTaskStays) > 0;

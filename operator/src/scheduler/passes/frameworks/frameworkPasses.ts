@@ -17,12 +17,12 @@ import type { EvictionWarnings } from './evictionWarnings.ts';
 export interface FrameworkParts {
   readonly workloads: FrameworkWorkloads;
   readonly warnings: EvictionWarnings;
-  /** Requests an allocation cycle. */
+  /** Asks for an allocation cycle. */
   readonly trigger: () => void;
 }
 
 /** How often Mezzo decides which production tasks to ask frameworks to stop. */
-const REQUESTS_MS = 10_000;
+const ASK_TO_STOP_MS = 10_000;
 
 /**
  * Runs after a preemption pass, and tells frameworks what it has decided. An *inverse offer* asks a
@@ -31,7 +31,7 @@ const REQUESTS_MS = 10_000;
 export class FrameworkPasses {
   readonly #tools: PlanTools;
   readonly #parts: FrameworkParts;
-  #requestsAtMs = Number.NEGATIVE_INFINITY;
+  #askedToStopAtMs = Number.NEGATIVE_INFINITY;
   #inverseOffers: readonly InverseRequest[] = [];
 
   constructor(tools: PlanTools, parts: FrameworkParts) {
@@ -46,13 +46,13 @@ export class FrameworkPasses {
     if (usable.length > 0) rescind(splittingOffers(usable, allocation.offers()));
   }
 
-  /** If the list of inverse offers has changed, requests a cycle to send or rescind them. */
+  /** If the list of inverse offers has changed, asks for a cycle to send or rescind them. */
   #refreshInverseOffers(): void {
     const { warnings, trigger } = this.#parts;
     const nowMs = this.#tools.clock.monotonicMs();
-    if (nowMs - this.#requestsAtMs >= REQUESTS_MS) {
-      this.#requestsAtMs = nowMs;
-      warnings.requests = gatherRequests(this.#tools);
+    if (nowMs - this.#askedToStopAtMs >= ASK_TO_STOP_MS) {
+      this.#askedToStopAtMs = nowMs;
+      warnings.requests = gatherRequestsToStop(this.#tools);
     }
     const inverseOffers = warnings.list();
     if (!equalJson(inverseOffers, this.#inverseOffers)) trigger();
@@ -61,18 +61,18 @@ export class FrameworkPasses {
 }
 
 /**
- * Held room may overlap an older offer, and is then offered only in part. Returns the offers to
- * rescind, so that the framework gets the room in one piece.
+ * Held room may overlap an older offer, and is then offered only in part. So all offers of an
+ * agent with a hold are to be rescinded, unless one of them gives a holder its room in one piece.
  */
 function splittingOffers(holds: readonly Hold[], offers: readonly Offer[]): readonly OfferId[] {
   const holdsOn = Map.groupBy(holds, ({ agent }) => agent);
-  const isOfHeldRoom = ({ framework, agent, resources }: Offer): boolean =>
+  const coversHeldRoom = ({ framework, agent, resources }: Offer): boolean =>
     holdsOn
       .get(agent)
       ?.some((hold) => hold.framework === framework && fits(hold.resources, resources)) === true;
-  const served = new Set(offers.filter(isOfHeldRoom).map(({ agent }) => agent));
+  const agentsOfferedWhole = new Set(offers.filter(coversHeldRoom).map(({ agent }) => agent));
   return offers
-    .filter((offer) => holdsOn.has(offer.agent) && !served.has(offer.agent))
+    .filter((offer) => holdsOn.has(offer.agent) && !agentsOfferedWhole.has(offer.agent))
     .map(({ id }) => id);
 }
 
@@ -83,7 +83,7 @@ const MAX_ROLES = 8;
  * Returns the inverse offers that ask frameworks to stop production tasks voluntarily. The aim is
  * to make room for the oldest waiting task of each role that is below its guarantee.
  */
-function gatherRequests(tools: PlanTools): readonly InverseRequest[] {
+function gatherRequestsToStop(tools: PlanTools): readonly InverseRequest[] {
   const { world, front, shares, clock, holds, allocation } = tools;
   if (world.frameworks.list().length === 0) return [];
   // `front` lists the waiting tasks, but only the first few of many equal workloads.
@@ -91,13 +91,16 @@ function gatherRequests(tools: PlanTools): readonly InverseRequest[] {
   if (waiting.length === 0) return [];
   const roles = allocation.roles();
   if (!hasReclaim(roles) || !hasGuarantees(roles)) return [];
-  const served = new Set(holds.requests().map(({ jobKey }) => jobKey));
+  const jobsWithHold = new Set(holds.requests().map(({ jobKey }) => jobKey));
   const isGuaranteed = (group: TaskGroup): boolean => {
     const books = shares.now();
     return books.poolsOf(group).some((pool) => guarantorsOf(books, group, pool).length > 0);
   };
+  // `runnable` leaves out a task that could not run even in an empty cluster.
   const owed = [...Map.groupBy(waiting, ({ group }) => group)]
-    .filter(([group]) => !served.has(group.jobKey) && !group.gang && group.tier !== 'revocable')
+    .filter(
+      ([group]) => !jobsWithHold.has(group.jobKey) && !group.gang && group.tier !== 'revocable',
+    )
     .filter(([group]) => isGuaranteed(group) && shares.runnable(group, 1) > 0)
     .map(([, tasks]) => tasks[0] as PendingTask)
     .sort((left, right) => left.sinceMs - right.sinceMs);
