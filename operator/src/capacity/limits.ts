@@ -109,6 +109,7 @@ export function findOverrun(
   task: Charge & { readonly inherits?: Inherited | undefined },
   promisedIn: (limit: Limit) => Resources = () => NO_RESOURCES,
 ): Overrun | undefined {
+  // The charge of a successor's old task. Only an update sets its `mayPassLimit`.
   const { inherits } = task;
   for (const limit of limitsOn(use.roles, task)) {
     const takesOver =

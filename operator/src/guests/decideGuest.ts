@@ -112,14 +112,13 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
   };
 }
 
-/** True if Mezzo manages the Pod although it has not admitted it. */
+/** True if the Pod's namespace makes it managed, even without a gate or an admission. */
 const isTakenOver = (pod: Pod, { admits, admitsSinceMs = -1 }: GuestFacts): boolean =>
   admits && !isSystemPod(pod) && createdMsOf(pod) > admitsSinceMs;
 
 const ownerOf = (pod: Pod, reading: Guest['reading']): Guest['owner'] =>
   reading?.member?.owner ?? guestOwnerOf(pod);
 
-/** Returns the optional fields that bear on the Pod's rank and protection. */
 function rankFields(
   { tier: namedTier, classPriority }: Settings,
   tier: Terms['tier'],
@@ -142,14 +141,15 @@ const ungatedMark = (pod: Pod, { hadGate }: GuestFacts): Pick<Guest, 'isUngated'
 function lacksRoom(pod: Pod, admitted: AdmittedAs | undefined): boolean {
   const isAdmittedWithoutNode = admitted?.unplaced === true && !hasNode(pod);
   if (!isUnschedulable(pod) && !isAdmittedWithoutNode) return false;
+  // Mezzo counts an admitted Pod as started for as long as it has this annotation.
   const isCharged = admitted && pod.metadata.annotations?.[ANNOTATION.agent];
   return !pod.status?.nominatedNodeName && daemonNodeOf(pod) === undefined && !isCharged;
 }
 
 /**
- * Derives the priority from the PriorityClass, unless Mezzo's own setting says 0. A protected
- * database that is not production ranks just above its class, so that the stateless Pods of its
- * role make room for it.
+ * Returns the priority of a Pod whose terms say 0. If Mezzo's own setting asked for 0, that stays.
+ * Otherwise the PriorityClass decides. A protected database that is not production ranks just
+ * above its class, so that the stateless Pods of its role make room for it.
  */
 function defaultPriority(
   pod: Pod,

@@ -25,7 +25,9 @@ export function decideGuestMobility(task: TaskView, gang: Workload['gang']): Mob
   if (!mayMove) return undefined;
   return {
     group: { ...needsOf(pod).group, ...(gang && { gang }) },
+    // Both stop the Pod first. `OneByOne` does so only while the owner's other Pods are ready.
     order: isService(pod) || guest.gang ? 'OneByOne' : 'StopFirst',
+    // Whether the Pod may move even as the only replica.
     mayBeLast: movable === true && (gang?.minCount ?? 1) === 1,
     keepsNumber: ordinalOf(pod) === guest.instance,
   };

@@ -8,8 +8,11 @@ import { fitsIn, type Rollout, replicaSetOf, type SuccessionPlan } from './decid
 import type { GuestDemand } from './guestDemand.ts';
 import type { GuestPod } from './rules/members.ts';
 
+// A *vacancy* is the room of an old Pod, held for its replacement. `current` names the ReplicaSet
+// of the Deployment's new template, and is undefined outside of a rollout.
+
 export interface RolloutDemandFacts {
-  /** Describes the rollout, and the PodSet's `own` vacancies. */
+  /** Describes the rollout. Its `own` are the vacancies for the Pods of this PodSet. */
   readonly succession: SuccessionPlan;
   /** New Pods may pass some old Pods in the queue. This is the earliest `sinceMs` of those, or infinity. */
   readonly overtakenSinceMs: number;
@@ -43,9 +46,9 @@ function withNewFirst(
 }
 
 /**
- * Marks the replicas of an old template as `isOutdated`. A new replica that is larger than the old
- * ones gets `growsTo`, the most live Pods that its rollout needs. If only the Pod's own vacancy shows
- * the growth, there is no such bound, because a vacancy is used only once.
+ * Marks the replicas of an old template as `isOutdated`, so that they get no room that the rollout
+ * needs. A new replica that is larger than the old ones gets `growsTo`, the most live Pods that its
+ * rollout needs. That is infinity if the Pod only outgrows its own vacancy, which is used once.
  */
 function withRolloutTerms(
   pending: readonly GuestDemand[],
@@ -81,12 +84,13 @@ function withExtraPods(
   pending: readonly GuestDemand[],
   { succession: { rollout, own }, mayStartOn }: RolloutDemandFacts,
 ): readonly GuestDemand[] {
+  // A rollout *falls back* to the template that worked when it has lost its last serving Pod.
   if (rollout === undefined || rollout.deployment.fallsBack) return pending;
   const withVacancy = new Set(own.map(({ instance }) => instance));
-  const roomless = pending.filter(
+  const withoutVacancy = pending.filter(
     ({ task, pod }) => isReplica(pod) && !withVacancy.has(task.instance),
   );
-  const extra = extraPodsAmong(roomless, rollout);
+  const extra = extraPodsAmong(withoutVacancy, rollout);
   const neverPreempts = 'the rollout of its Deployment uses the capacity of its old Pods instead';
   const getsRoomOfOldPod = ({ pod, task: { group } }: GuestDemand): boolean =>
     rollout
@@ -108,14 +112,17 @@ function withExtraPods(
 
 /** Returns the waiting Pods that the Deployment needs neither for its budget nor for its replicas. */
 function extraPodsAmong(
-  roomless: readonly GuestDemand[],
+  withoutVacancy: readonly GuestDemand[],
   rollout: Rollout,
 ): readonly GuestDemand[] {
-  // These new Pods must run before the disruption budget lets any old Pod be evicted.
-  const forBudget = roomless.filter(({ task }) => !task.group.isOutdated).slice(0, rollout.lacking);
-  const others = roomless.filter((demand) => !forBudget.includes(demand));
+  // `lacking` more Pods must run before the disruption budget lets any old Pod be evicted.
+  // `missing` replicas have neither a started Pod nor a vacancy. One Pod can serve both needs.
+  const forBudget = withoutVacancy
+    .filter(({ task }) => !task.group.isOutdated)
+    .slice(0, rollout.lacking);
+  const others = withoutVacancy.filter((demand) => !forBudget.includes(demand));
   const forReplicas = Math.max(0, rollout.missing - forBudget.length);
-  const lastOld = roomless.findLast(({ task }) => task.group.isOutdated);
+  const lastOld = withoutVacancy.findLast(({ task }) => task.group.isOutdated);
   const soonDeleted = lastOld && awaitsLargerPod(rollout, lastOld.pod) ? [lastOld] : [];
   return others.slice(forReplicas).concat(soonDeleted);
 }

@@ -98,8 +98,7 @@ function clusterLimitCauses(simulation: Simulation, group: TaskGroup) {
   const { quota, hosts } = simulation;
   const veto = limitOnAllAgents(simulation, group);
   if (quota === undefined || veto === undefined) return undefined;
-  // Name only the limits that the task cannot avoid. On an agent with a reservation, the task may
-  // exceed fewer limits. So check each such agent too, and choose the one with the fewest.
+  // A reservation may avoid some limits. Name those of the agent where the task exceeds the fewest.
   const requests = hosts
     .filter(({ reserved = {} }) => !isEmpty(reserved))
     .map((host) => requestOn(host, group));
@@ -134,6 +133,7 @@ function heldForOthers(
     tier: code === 'TierLimit' ? group.tier : undefined,
     pool,
   });
+  // The quota that is promised to other jobs, except what updates keep free for a rollback.
   const kept = keptFrom(quota.kept, group).filter(({ kind }) => kind !== 'rollback');
   // A role's limit counts all held room, even beyond the promise. A tier's limit counts the promise.
   const countedPart = (entry: LedgerEntry) =>

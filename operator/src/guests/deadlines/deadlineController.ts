@@ -21,7 +21,7 @@ const PAGE_SIZE = 200;
 /** One patch changes the deadline, and one gives the field back to its former field managers. */
 const PATCHES = 2;
 
-const isAdmitted = ({ metadata }: KubeObject): boolean =>
+const admitsGuests = ({ metadata }: KubeObject): boolean =>
   metadata.labels?.[NAMESPACE_ADMIT] === 'true';
 
 function jobKeysOf(pod: Pod): readonly string[] {
@@ -50,8 +50,8 @@ export class DeadlineController implements Controller {
     this.watches = [
       watch(this.#found, (key) => [key]),
       watch(world.namespaces, (event) => {
-        const isKnown = event.kind === 'modified' && isAdmitted(event.previous);
-        return isAdmitted(event.object) && !isKnown ? [event.object.metadata.name] : [];
+        const admittedBefore = event.kind === 'modified' && admitsGuests(event.previous);
+        return admitsGuests(event.object) && !admittedBefore ? [event.object.metadata.name] : [];
       }),
       watch(world.pods, ({ kind, object: pod }) => {
         if (pod.guest === undefined || (kind !== 'deleted' && isLive(pod))) return [];
@@ -113,7 +113,7 @@ export class DeadlineController implements Controller {
     return { kind: 'awaitChange' };
   }
 
-  /** Patches the Job until it needs nothing more, and returns its last version. */
+  /** Patches the Job as `decideDeadline` says, up to `PATCHES` times. Returns its last version. */
   async #write(found: OwnerObject, waitsSinceMs?: number): Promise<OwnerObject> {
     const { kube, clock, recorder } = this.#options;
     let job = found;

@@ -57,7 +57,7 @@ export const GROUNDS = {
 
 export interface Ground {
   readonly kind: keyof typeof GROUNDS;
-  /** Where kube-scheduler may bind the Pod. */
+  /** A node to which kube-scheduler may bind the Pod. Undefined for `noNode`. */
   readonly site: Site | undefined;
 }
 
@@ -73,7 +73,7 @@ interface Facts {
   ) => ReadonlyMap<string, readonly Pod[]>;
 }
 
-/** The ground of a Pod if Mezzo kept no room for others. */
+/** The ground of a Pod if Mezzo kept no room for others. Without a `kind`, it has none. */
 interface Search {
   readonly kind?: Ground['kind'];
   /** The nodes to which kube-scheduler could bind the Pod. */
@@ -126,14 +126,15 @@ export class Grounds {
 
   #search({ pod, task: { group } }: Candidate): Search {
     const { sites, cluster, preemptibleBy } = this.#facts;
-    // 1. Could any node ever run the Pod? `size` omits the extended resources that no node lists.
+    // 1. Could any node ever run the Pod? `asked` omits the devices that come from ResourceClaims,
+    // and `size` also the extended resources that no node lists.
     const asked = subtract(group.resources, group.devices ?? {});
     const isCounted = ([name]: readonly [string, number]): boolean =>
       !name.includes('/') || sites.some(({ capacity }) => name in capacity);
     const size = Object.fromEntries(Object.entries(asked).filter(isCounted));
     if (!sites.some((site) => suits(site, pod, size))) return { kind: 'noNode' };
 
-    // 2. Is Mezzo unable to place the Pod, even in free room? That is a ground by itself.
+    // 2. Is Mezzo unable to place the Pod, even in free room? That is `notReady` or `uncounted`.
     const rules = lazy(() => this.#rulesFor(group));
     const unready = sites.filter((site) => site.allowsUnready(group) && fits(size, site.capacity));
     const isReadyOption = (site: Site): boolean =>
@@ -147,7 +148,7 @@ export class Grounds {
     else if (!equal(size, asked)) kind = 'uncounted';
     const canMezzoPlace = kind === 'lowerPods';
 
-    // 3. Otherwise it has a ground only where kube-scheduler can preempt lower Pods for it.
+    // 3. Find where kube-scheduler could preempt for the Pod. The ground `lowerPods` needs that.
     const lower = preemptibleBy(pod, (name) => {
       const node = cluster.node(name);
       return node !== undefined && mayUse(pod, node);

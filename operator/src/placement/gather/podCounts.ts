@@ -49,9 +49,8 @@ const MAX_SHAPE_LENGTH = 4_096;
 const MAX_INDEXES = 256;
 
 /**
- * Running counts of Pods per topology domain, shared by all counters of one shape. The first use of
- * a shape reads the Pods that its narrowest lookup finds. A changed Pod visits only the tallies
- * whose lookup finds it. An index is built on first use, so unused labels cost no memory.
+ * The first use of a shape reads the Pods that its narrowest lookup finds. A changed Pod visits
+ * only the tallies whose lookup finds it. Indexes are built on first use, to save memory.
  */
 export class PodCounts {
   readonly #sources: Sources;
@@ -183,7 +182,6 @@ export class PodCounts {
 export const isAvoiding = ({ spec }: Pod): boolean =>
   (spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.length ?? 0) > 0;
 
-/** Returns a function that gives the values under which the index lists a Pod. */
 function indexerOf(name: PodLookup['index']): Index['valuesOf'] {
   if (name === 'all') return () => [ANY];
   if (name === 'namespace') return ({ metadata }) => [metadata.namespace ?? ''];

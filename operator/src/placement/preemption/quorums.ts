@@ -39,7 +39,6 @@ interface Allotment {
   readonly count: number;
 }
 
-/** A set of tasks, with the counts that a quorum needs. */
 export class Members {
   readonly tasks = new Set<TaskView>();
   readonly byAgent = new Map<AgentId, number>();
@@ -57,7 +56,7 @@ export class Members {
 
 /** The tasks of one quorum that are not being deleted. */
 class QuorumMembers extends Members {
-  /** The members that have their grade from this quorum. */
+  /** For each class, the number of members that are not essential by themselves. */
   readonly byClass = new Map<GradedClass, number>();
   /** For a budget, the number of members in each service. */
   readonly services = new Map<string, number>();
@@ -185,13 +184,13 @@ export class Quorums {
 
 /** Divides the tasks that a quorum wants among its classes, in their fixed order, the exempt ones first. */
 function allot(quorum: typeof NO_QUORUM, byClass: ReadonlyMap<GradedClass, number>): Allotment[] {
-  let taken = 0;
+  let allottedSoFar = 0;
   return [...byClass]
     .sort(([one], [other]) => byPrecedence(one, other) || comparePaths(one.id, other.id))
     .flatMap(([running, memberCount]) => {
-      const count = Math.min(memberCount, quorum.wanted - taken);
-      const exempt = Math.min(count, Math.max(0, quorum.exempt - taken));
-      taken += count;
+      const count = Math.min(memberCount, quorum.wanted - allottedSoFar);
+      const exempt = Math.min(count, Math.max(0, quorum.exempt - allottedSoFar));
+      allottedSoFar += count;
       return [
         { running, grade: GRADE.exempt, count: exempt },
         { running, grade: GRADE.essential, count: count - exempt },

@@ -91,10 +91,7 @@ export class Holds {
   readonly successors: SuccessorHolds;
   readonly accumulated: AccumulatedHolds;
   readonly assumed: AssumedHolds;
-  /**
-   * Everything that requests holds, in order of precedence. If two sources request the same room,
-   * or room for the same instance, the earlier source wins.
-   */
+  /** If two sources request the same room, or room for the same instance, the earlier one wins. */
   readonly #sources: readonly HoldSource[];
   readonly #options: HoldsOptions;
   /** The `id` of each hold that has ended recently. `endedHolds.ts` stores and restores them. */
@@ -153,13 +150,13 @@ export class Holds {
     this.#doubted = new Set(this.requests().map(waiterKey));
     const awayFromMs = timeOf(formerRenewal);
     if (awayFromMs === undefined) return;
-    // Guests may have ended while no operator ran. Hold their room for their replacements.
+    // Guests may have ended while no operator ran. Hold their room for their replacements. These
+    // guests are only `presumed`, and other tasks may have taken their quota (`hasLapsed`).
     const sources = { holds: this.list(), successors, world, allocation: allocation() };
     for (const old of gatherMissedVacancies(sources, awayFromMs))
       successors.replacements.addGuest(old, { cause: 'presumed', hasLapsed: true });
   }
 
-  /** When this leader called `inherit`. */
   get inheritedAtMs(): number {
     return this.#inheritedAtMs;
   }
@@ -190,20 +187,15 @@ export class Holds {
     return this.#doubted.has(key) || this.assumed.isOutdated(key);
   }
 
-  /** Returns the room that is held now. */
   list(): readonly Hold[] {
     return this.#read().holds;
   }
 
-  /**
-   * Returns all hold requests, including those whose holds are `idle`. Requests for accumulated
-   * room are not included; `AccumulatedHolds.accumulations` returns them.
-   */
+  /** Includes the requests whose holds are `idle`. Only `allRequests` has those that accumulate. */
   requests(): readonly HoldRequest[] {
     return this.#read().requests;
   }
 
-  /** Like `requests`, but includes the requests for accumulated room. */
   allRequests(): readonly HoldRequest[] {
     return this.#read().allRequests;
   }
@@ -272,7 +264,7 @@ export class Holds {
         : entryOf(polledByJob, jobKey, () => table.poll(read));
       return blocked === true;
     };
-    // A framework's task leaves its pending tasks in the same step as it is launched.
+    // A framework's hold lasts while its task is pending, which ends in the step that launches it.
     const isAwaited = ({ jobKey, instance }: HoldRequest) =>
       table.poll(() => [workloads.get(jobKey)?.needs(instance)])[0] === true;
     const starting = lazy(() => this.accumulated.startingKeys());
@@ -288,7 +280,7 @@ export class Holds {
         if (request.id !== undefined && this.hasEnded(request.id)) return true;
         if (request.framework !== undefined) return !isAwaited(request);
         const isOver = isUsed(world, request) || isBlocked(request);
-        // A `recount` uses a new table, and must change nothing.
+        // A hold is *used* once its instance starts. A `recount` has a new table, and ends nothing.
         if (isOver && !table.isNew) this.end(request);
         return isOver;
       },
@@ -327,7 +319,7 @@ export class Holds {
 const hasEnded = (world: World, { key, pod }: TaskView): boolean =>
   unendedTaskOf(world, key, pod.metadata.uid) === undefined;
 
-/** A verdict may defer room that terminating tasks use. Gives the hold what they have freed. */
+/** A hold does not keep its `deferred` room until the tasks in it end. Subtracts the ended ones. */
 function withFreedRoom(world: World, table: HoldTable, verdict: Decided): Decided {
   const { state, deferred, deferredFor = [] } = verdict;
   if (deferred === undefined) return verdict;
@@ -339,7 +331,7 @@ function withFreedRoom(world: World, table: HoldTable, verdict: Decided): Decide
 const reuse = <Item>(former: readonly Item[] | undefined, list: readonly Item[]) =>
   former && isSameList(former, list) ? former : list;
 
-/** Names the instance for which tasks are stopped. */
+/** Names the instance for which tasks are stopped: the hold's own, or the one its move serves. */
 const waiterKey = (target: HoldTarget): string => holdKey(target.movesFor ?? target);
 
 const verdictKey = memoizeInKey(

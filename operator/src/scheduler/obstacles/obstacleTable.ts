@@ -91,6 +91,7 @@ const inFreeRoom = ({ changes, group }: Subject) => ({
   bound: { needed: group.resources, roomOf: freeOn },
 });
 
+/** `hostOf` gives the part of the agent's room that the role may use, given the reservations. */
 const hasRoom = ({ group }: Subject, { agent, room }: WithRoom): boolean =>
   fits(group.revocable, room.revocable) &&
   fits(group.resources, hostOf(agent, room, group.role).resources);
@@ -99,7 +100,7 @@ const fitsOn = (subject: Subject, here: WithRoom): boolean =>
   hasRoom(subject, here) &&
   !failedCheck(hostOf(here.agent, here.room, subject.group.role), subject.context);
 
-/** The quota checks treat agents without reservations alike if they have the same key. */
+/** Without reservations, quota checks see only an agent's pool, and if it is tainted or closed. */
 const quotaKeyOf = (agent: AllocatorAgent): string =>
   `${poolOf(agent).name} ${freeBackingOf(agent)}`;
 

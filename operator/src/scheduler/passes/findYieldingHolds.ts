@@ -15,10 +15,7 @@ import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 import type { PlanTools } from './planTools.ts';
 
 export interface YieldTerms extends Terms {
-  /**
-   * The victims of the room that the group has found beside all holds, if it has found any. A hold
-   * then yields only if losing it does less harm than one of these evictions.
-   */
+  /** The victims of the room that the group has found beside all holds, if it has found any. */
   readonly insteadOf?: readonly TaskView[] | undefined;
   /** The tasks of an update or a preview, which are not waiting. */
   readonly imagined?: Parameters<typeof gatherPreemption>[1];
@@ -28,6 +25,8 @@ export interface YieldTerms extends Terms {
  * Returns the holds that *yield* to a waiting group: it may take their room. The rule is that a hold
  * yields to whoever could preempt or reclaim its task if that task ran. Otherwise the task would
  * start only to be evicted.
+ * A group that has found other victims (`insteadOf`) must pass a second test: one of them outranks
+ * the hold, or has its rank and either is essential or the hold `isCheap`.
  * Output: `placedFor` gives the task that stands for a hold in the forecast, by `holdKey`. More holds
  * may yield from `changesAtMs` on.
  */
@@ -39,20 +38,22 @@ export function findYieldingHolds(
 ) {
   const { holds } = tools;
   const places = completePlaces(state);
-  const inPlaces = new Map(places.map(({ hold, placed }) => [holdKey(hold), placed]));
-  const placedFor = (key: string) => state.placed.get(key) ?? inPlaces.get(key);
+  const placedInAccumulations = new Map(places.map(({ hold, placed }) => [holdKey(hold), placed]));
+  const placedFor = (key: string) => state.placed.get(key) ?? placedInAccumulations.get(key);
   const all = [...holds.requests(), ...places.map(({ hold }) => hold)];
   const hasOtherRoom = terms.insteadOf !== undefined;
   const victims = (terms.insteadOf ?? []).map((victim) => ({
     rank: state.order.standingOf(victim),
     isSpare: !isEssential(state.forecast.essentials.judge(victim).grade),
   }));
-  // With the group's plans in `state`, its role would seem to have its fair share already.
+  // With the plans for the other room in `state`, the group's role would seem to have its fair
+  // share already. That matters only if shares decide what the group may evict (`booksFor`).
   const stateBeforePlans = lazy(() =>
     hasOtherRoom && booksFor(state, group) ? gatherPreemption(tools, terms.imagined) : state,
   );
   const rightsByPool = new Map<string, Rights>();
   const yielding = all.filter((hold) => {
+    // `held` is the task that the room is for, as the forecast has placed it.
     const held = placedFor(holdKey(beneficiaryOf(hold)));
     if (held === undefined || held.group.tier === 'revocable') return false;
     if (servesOwnMove(tools, hold, group.jobKey)) return false;
@@ -70,13 +71,15 @@ export function findYieldingHolds(
     const savesEssential = victims.some(
       ({ rank, isSpare }) => !isSpare && rank.role === held.group.role,
     );
-    // A hold for a successor has the task that it replaces among its victims.
+    // A successor's hold lists its old task as a victim. If the tier `production` alone could not
+    // evict that task, it cannot take the hold either (`keepsSuccessorFromTier`).
     const oldTask = savesEssential
       ? undefined
       : hold.victims.find((task) => task.jobKey === hold.jobKey);
     const mayDisplace =
       rights.mayDisplace(held, { savesEssential }) &&
       !keepsSuccessorFromTier(state.forecast, group, held, oldTask);
+    // A successor is protected if no preemption could have evicted its old task.
     return mayDisplace && !holds.successors.isProtected(hold);
   });
   state.forecast.visits += all.length;
@@ -129,8 +132,8 @@ function isCheap(
 }
 
 /**
- * Returns what the group may evict. If too few tasks are borrowed, a guarantee evicts tasks within
- * their entitlement as a last resort. If the group's victims show that, such holds yield as well.
+ * Returns what the group may evict. A guarantee evicts tasks that are not borrowed as a last
+ * resort. That applies to holds too, unless the group has found other room without it.
  */
 function rightsOf(state: GatheredState, group: TaskGroup, terms: YieldTerms): Rights {
   const usual = new Rights(state, group, terms);

@@ -8,6 +8,7 @@ import { membersOf } from './gangs.ts';
 import { gatherPreemption } from './gatherPreemption.ts';
 import type { PlanTools } from './planTools.ts';
 
+/** Who gets short room first: holds that yield to nothing, this workload's, and then the rest. */
 const ORDER = { begun: 0, own: 1, other: 2 } as const;
 
 /**
@@ -38,10 +39,11 @@ export function withSureRoom(
         : isDelayed(hold);
     return mayBeDropped ? 'unsure' : 'sure';
   });
+  // A plan is *aged* a few seconds after its search, because the cluster may have changed since.
   const isFresh = !due.some((record) => isAged(record, clock.nowMs()));
   const isSearchStillValid = unsure.length === 0 && isFresh && !group?.gang;
   if (isSearchStillValid) return due;
-  // Place the sure holds again. If room is short, the later hold loses.
+  // Build a new forecast that has only the sure holds. Those that still fit are in `state.placed`.
   const positionOf = (hold: HoldRequest): number => {
     if (hold.jobKey === jobKey) return ORDER.own;
     const hasStoppedTasks = hold.purpose.yieldsTo === 'nothing';
@@ -60,10 +62,10 @@ export function withSureRoom(
 }
 
 /**
- * True if a victim of the hold is not being stopped yet. A plan that has not begun does not count,
- * because it is about to evict, unless the victim belongs to a framework, which is warned first.
+ * True if a victim of the hold is not being stopped yet. In a plan that has not begun, only the
+ * tasks of frameworks count: they get a warning first, while other victims are evicted at once.
  */
 function isDelayed(hold: HoldRequest): boolean {
-  const isNew = isAssumed(hold) || hold.purpose.evictions === 'planned';
-  return hold.victims.some((task) => !isLeaving(task) && (!isNew || isOfFramework(task.pod)));
+  const hasNotBegun = isAssumed(hold) || hold.purpose.evictions === 'planned';
+  return hold.victims.some((task) => !isLeaving(task) && (!hasNotBegun || isOfFramework(task.pod)));
 }

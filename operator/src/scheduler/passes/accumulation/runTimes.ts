@@ -18,8 +18,8 @@ import { isStuckTerminating } from '../../../tasks/terminating.ts';
 import { graceMsOf } from '../../goneByMs.ts';
 import { frameworkKeyOf, type Workloads } from '../../workload.ts';
 
-/** What one pass expects of the running and the waiting tasks. */
 export interface Outlook extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
+  /** The waiting work that might reclaim the accumulated room. */
   readonly reclaimers: Reclaimers;
 }
 
@@ -44,52 +44,55 @@ export function endsIn(
   };
 }
 
-/** Filters an agent's tasks to those that end by themselves. The result is cached per pass. */
-const endingBy = memoize((endOf: PlacesInput['endOf']) =>
+/** Caches, for the `endOf` of each pass, which of an agent's tasks end by themselves. */
+const selfEndingFilterFor = memoize((endOf: PlacesInput['endOf']) =>
   memoize((tasks: readonly TaskView[]) => tasks.filter((task) => endOf(task) !== undefined)),
 );
 
 /**
- * Returns the input for `decidePlaces`. A service task never ends by itself. It still counts as
- * ending if the waiting task group may reclaim it.
- *
- * The group can thus accumulate room on an agent where a service runs next to short tasks. Reclaim
- * alone might never free such an agent. New short tasks keep arriving there, and each ends before
- * it is old enough to be reclaimed.
+ * Returns the input for `decidePlaces`. A task that never ends by itself, such as a service's,
+ * still ends at `SOME_TIME` if the waiting group may reclaim it. The group can thus accumulate room
+ * where a service runs next to short tasks. Reclaim alone might never free such an agent: new short
+ * tasks keep arriving there, and each ends before it is old enough to be reclaimed.
  */
 export function placesInput(
   state: PreemptionState,
   group: TaskGroup,
   outlook: Outlook & Pick<Terms, 'stopsNothing' | 'pool'>,
 ): PlacesInput {
-  const { nowMs, endOf, reclaimers, pool, stopsNothing = false } = outlook;
+  const { nowMs, endOf: ownEndOf, reclaimers, pool, stopsNothing = false } = outlook;
+  // What the group may evict, with all parts of its gang counted in its role's share. With
+  // `isLastResort`, that can include tasks that are not borrowed. With `stopsNothing`, it is none.
   const rights = rightsAsWhole(state, group, { isLastResort: true, stopsNothing, pool });
-  // `mayReclaim` is not cached, because its result changes during the search. Once the search has
-  // removed a role's borrowed tasks from the forecast, the role's other tasks are protected.
+  // The group's role must be owed room, a rule must allow the eviction, and no disruption budget
+  // may limit it. This is not cached: once the search has removed a role's borrowed tasks from the
+  // forecast, the role's other tasks are protected.
   const mayReclaim = (task: TaskView): boolean =>
     rights.isOwed && rights.ruleFor(task) !== undefined && !state.budgets.limitOf(task.pod);
   const { forecast } = state;
   const { index } = forecast;
-  const victimTest = lazy(() =>
+  // A quick test: does the agent run a task of a *kind* (role, tier and priority) that the group
+  // may evict? The number of agents tells the index how often the test will run.
+  const lazyHasVictimsOn = lazy(() =>
     index.agentsWith(rights.isOwed ? rights.kinds() : [], forecast.agents.size),
   );
-  // A task in another role's burst counts as never ending. The
-  // burst may last hours and pass its room to further work, so room beside it would idle in vain.
+  // In another role's burst, a task's own end is ignored, so only reclaim can free its room. The
+  // burst may last hours and pass that room to further work, so room beside it would idle in vain.
   const isInOtherBurst = (task: TaskView): boolean =>
     task.role !== group.role && forecast.bursts.has(task);
-  const endingAmong = endingBy(endOf);
+  const selfEndingAmong = selfEndingFilterFor(ownEndOf);
   return {
     forecast,
     hasEnding: ({ id }) => {
-      const hasVictimsOn = victimTest();
-      return hasVictimsOn(id) || endingAmong(index.stockOn(id).tasks).length > 0;
+      const hasVictimsOn = lazyHasVictimsOn();
+      return hasVictimsOn(id) || selfEndingAmong(index.stockOn(id).tasks).length > 0;
     },
     wouldBeReclaimed: (instance, mayEndFirst) =>
       wouldBeReclaimed(state, instance, reclaimers, mayEndFirst),
     group,
     nowMs,
     endOf: (task) => {
-      const ownEndMs = isInOtherBurst(task) ? undefined : endOf(task);
+      const ownEndMs = isInOtherBurst(task) ? undefined : ownEndOf(task);
       return ownEndMs ?? (mayReclaim(task) ? SOME_TIME : undefined);
     },
   };

@@ -98,7 +98,7 @@ export function placeholderPods(
   });
 }
 
-/** Karpenter tries the terms in their order, so those of the preferred pool come first. */
+/** Returns the node affinity. Karpenter tries terms in order, so the preferred pool is first. */
 function nodeTermsOf({ group, pools, excluded = [] }: NodeDemand, objects: readonly PoolObject[]) {
   const own = newNodeTerms(group);
   const anyPool = [[]];
@@ -107,7 +107,10 @@ function nodeTermsOf({ group, pools, excluded = [] }: NodeDemand, objects: reado
   );
 }
 
-/** Returns the node labels of which all members of a gang need the same value. */
+/**
+ * Returns the node labels of which all members of a gang need the same value. One may be the label
+ * that divides a Pool, if the gang can only get a pool whose value no node has yet (`otherValues`).
+ */
 function gangLabels({ group: { gang }, pools = [] }: NodeDemand): readonly string[] {
   if (gang === undefined) return [];
   const ofPool = gang.choosesPool && pools.length === 1 ? pools[0]?.otherValues?.key : undefined;
@@ -146,11 +149,7 @@ const domainLimits = ({ constraints, placement }: TaskGroup) => [
   ...(placement?.hostPorts.length ? [{ topologyKey: HOSTNAME_LABEL, limit: 1 }] : []),
 ];
 
-/**
- * Returns the number of lanes (see `LANE_LABEL`). With N lanes, N placeholders may share a topology
- * domain. A task group can have several per-domain limits, but only one number of lanes. So the
- * lowest limit above 1 is used.
- */
+/** A group can have several limits per domain, but only one number of lanes: the lowest above 1. */
 function lanesOf(group: TaskGroup): number {
   const limits = domainLimits(group)
     .map(({ limit }) => limit)
@@ -163,7 +162,8 @@ const required = <Rule>(rule: Rule) => ({ requiredDuringSchedulingIgnoredDuringE
 
 /**
  * Copies a task's placement rules to its placeholder. A rule may select the tasks of its own task
- * group. The copy of such a rule selects the workload's other placeholders (`peers`).
+ * group. The copy of such a rule selects the workload's other placeholders (`peers`). A Pod
+ * affinity stays as it is once the workload has live tasks, so that new nodes come beside those.
  */
 function placementSpec(
   demand: NodeDemand,
@@ -179,6 +179,7 @@ function placementSpec(
     labelSelector: peers,
   });
   return {
+    // `ANY_DEVICE` is a toleration for offers, and is not valid in a Pod.
     tolerations: tolerations.filter(({ key }) => key !== ANY_DEVICE.key),
     topologySpreadConstraints: spread.filter(selectsOwn).map((rule) => ({
       ...amongPeers(rule),
