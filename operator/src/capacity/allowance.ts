@@ -3,9 +3,9 @@
  * then gets an *allowance*: the number, size and tier of the tasks that it has now. It keeps these in
  * the closed role, because the namespace's own role may lack the quota or the tier for them.
  *
- * A new task starts in the closed role if it fits in the unused part of the allowance. Every other
- * task is new work: if it names `*`, it starts in the role of the namespace, and otherwise it is
- * refused.
+ * A new task starts in the closed role if its size and tier fit (`allowsTask`), and the caller
+ * finds the number not used up. Any other task is refused, unless it names the default role `*`:
+ * then it starts in the role of the namespace.
  */
 import { type TaskGroup, TIERS, type Tier } from '../../../common/model/job.ts';
 import { add, fits, max, type Resources } from '../../../common/model/resources.ts';
@@ -15,7 +15,7 @@ import { formatResources, parseResources } from '../../../common/schema/quantity
 /** An allowance, whether or not a status has recorded it. */
 export type AllowedSize = Omit<Allowance, 'since'>;
 
-/** True if the allowance is for this role. */
+/** True if the allowance is for this role. A status leaves out the role `*`. */
 export const isIn = (allowance: AllowedSize | undefined, role: string): boolean =>
   allowance !== undefined && (allowance.role ?? '*') === role;
 

@@ -7,8 +7,8 @@ import { entriesUnder, promisedIn, type QuotaLedger } from './quotaLedger.ts';
  * Returns the consumption of a role that users see. The allocator's figure, `charged`, counts holds
  * like tasks, and could show a role above a limit that its Pods keep. So held room is left out in
  * two cases:
- * 1. The tasks that the hold's instance replaces still count in the limit. Only the rest of the
- * hold, which the ledger calls `promised`, is shown.
+ * 1. The tasks that the hold's instance replaces still count in the limit, so only the rest, which
+ * is `promised`, is shown. A hold of 3 CPUs that replaces a running task of 2 shows as 1.
  * 2. The held room would exceed the limit. With a limit of 10 CPUs, tasks of 9 and a hold of 3,
  * users see 10. The quota that a successor has `inherited` from its ended task is always shown.
  */

@@ -14,7 +14,7 @@ const EVENTS_PER_SECOND = 50;
 const MAX_TOKENS = 400;
 /** The pause before a Pod gets another message with the same reason. */
 const CHANGE_PAUSE: BackOff = { firstMs: 2_000, longestMs: 300_000 };
-/** The API server drops an event after an hour. */
+/** An unchanged event is repeated after this time, because the API server drops it after 1 h. */
 const REPEAT_MS = 1_800_000;
 const MAX_REMEMBERED = 100_000;
 
@@ -37,7 +37,7 @@ export class PodEvents {
 
   /**
    * Records the event if it is due. Each topic has its own latest event.
-   * Output: the time after which to call again, if the event still holds.
+   * Output: the delay in ms after which to call again, if the event still holds.
    */
   report(
     pod: KubeObject,

@@ -16,6 +16,7 @@ type QuotaCheck = (use: QuotaUse, request: QuotaRequest) => QuotaVeto | undefine
 
 export const LIMIT_CHECKS: readonly QuotaCheck[] = [
   (use, request) =>
+    // Names the cause if the task exceeds a limit only by quota kept for other jobs' rollbacks.
     isKeptForRollback(use, request) ? limitVeto('KeptForRollback', use, request) : undefined,
   (use, request) => limitVeto('RoleLimit', use, request),
   tierLimitVeto,

@@ -52,7 +52,6 @@ export const fitsWhenEmpty = (
   fits(context.group.resources, withPaused(agent, totalFor(agent, context.group.role))) &&
   isAllowedWhenEmpty(agent, context, checks);
 
-/** Returns how many times `size` fits into `room`. */
 export const copiesIn = (room: Resources, size: Resources): number =>
   Math.min(
     ...Object.entries(size)
@@ -129,6 +128,7 @@ export function roomWhenEmpty(
     // A few agents usually suffice, so try to return early. `countOn` reads all agents collected so
     // far. To keep the total cost linear, call it again only when their number has doubled.
     if (sum < enough || rooms.length < countAgainAt) continue;
+    // With `readsPods`, assume that no Pod matches. That is the worst case, and needs no lookup.
     if (countOn(rooms, readsPods) >= enough) return enough;
     countAgainAt = 2 * rooms.length;
   }
@@ -142,9 +142,8 @@ const hasMatchingPod = ({ namespace, podAffinity, spread }: PodPlacement, cluste
   spread.some((rule) => cluster.hasPodMatching({ ...rule, namespaces: [namespace] }));
 
 /**
- * Returns a function that counts how many tasks the given agents can run under the limits on
- * topology domains (steps 2 and 3 of `roomWhenEmpty`). Pass `isAlone` = true to that function if no
- * existing Pod matches the group's affinity and spread rules.
+ * Returns a function for steps 2 and 3 of `roomWhenEmpty`. Its `isAlone` is true if no existing Pod
+ * matches the group's affinity and spread rules.
  */
 function counterFor(group: TaskGroup, cluster: SeenCluster | undefined) {
   const placement = groupPlacement(group);
@@ -204,7 +203,7 @@ interface SpreadInput {
   readonly isAlone: boolean;
 }
 
-/** Returns a spread rule's limit: the tasks that fit in the smallest domain, plus `maxSkew`. */
+/** Returns the tasks that fit in the smallest domain (0 if one is unusable), plus `maxSkew`. */
 function spreadLimit(
   { rule, domains }: { readonly rule: SpreadRule; readonly domains: number },
   { rooms, fixedLimits, isAlone }: SpreadInput,

@@ -28,8 +28,7 @@ export const slotOf = ({ pod, agent }: TaskView): string => `${daemonSetOf(pod)}
 export const withoutDaemons = (ledger: QuotaLedger): QuotaLedger =>
   ledger.filter(({ instance = 0 }) => instance >= NO_INSTANCE);
 
-/** Returns the task that an unbound Pod will be on its node. */
-const onItsNode = (pod: Pod): TaskView => ({
+const taskOnFutureNode = (pod: Pod): TaskView => ({
   ...taskViewOf(pod),
   agent: agentId(daemonNodeOf(pod) ?? ''),
 });
@@ -57,12 +56,12 @@ export class DaemonQuota {
   }
 
   waiting(): readonly TaskView[] {
-    return this.#unbound('gated').map(onItsNode);
+    return this.#unbound('gated').map(taskOnFutureNode);
   }
 
   /** Returns the Pods that have no gate, and no node yet. */
   admitted(): readonly TaskView[] {
-    return this.#unbound('admitted').map(onItsNode);
+    return this.#unbound('admitted').map(taskOnFutureNode);
   }
 
   recentlyEnded(): readonly TaskView[] {
@@ -80,7 +79,7 @@ export class DaemonQuota {
 
   promises(): readonly PromisedStart[] {
     const promised = this.#unbound('gated').filter(({ hasQuota }) => hasQuota);
-    return [...promised.map(onItsNode), ...this.admitted(), ...this.#ended.values()].map(
+    return [...promised.map(taskOnFutureNode), ...this.admitted(), ...this.#ended.values()].map(
       ({ pod, agent, role, tier, resources, revocable }, index) => ({
         jobKey: podSetKeyOf(pod.metadata.namespace ?? '', pod.guest?.set ?? ''),
         // Each promise has a number that no other task has, and a priority that none can preempt.

@@ -21,7 +21,7 @@ import type { PreemptionState } from './state.ts';
 /**
  * Returns the drafts of `search`, except those that take a last resort for a guarantee although
  * borrowed tasks will make room in time. A gang waits only if they make room for all its members.
- * Guarantees: no task is left out once it has waited for `afterMs` plus `minRunMs`.
+ * Guarantees: no task is left out after the delay of reclaim plus the minimum run time.
  */
 export function draftOrWait(
   state: PreemptionState,
@@ -35,7 +35,8 @@ export function draftOrWait(
   const isGang = wanted.whole !== undefined;
   const untilMs = endOfWait(state, group, wanted, drafted);
   if (times === undefined || untilMs === undefined || untilMs <= times.nowMs) return drafted;
-  // Take back the drafts from the first last resort on, and see for how many waiting would help.
+  // A search leaves its drafts in the forecast. Take them out from the first last resort on, and
+  // search as at `untilMs`, among borrowed tasks alone, to see for how many waiting would help.
   const firstInDoubt = isGang ? 0 : drafts.findIndex(({ isLastResort }) => isLastResort);
   const inDoubt = drafts.slice(firstInDoubt);
   undraft(state, inDoubt);
@@ -48,7 +49,7 @@ export function draftOrWait(
     maxVisits: Number.POSITIVE_INFINITY,
   });
   undraft(state, afterWait);
-  // The last tasks wait, as many as would get room by that. The others get their drafts back.
+  // As many tasks as that has served wait, the last ones. The others get their drafts back.
   const waiting = afterWait.length;
   redraft(state, inDoubt.slice(0, inDoubt.length - waiting));
   if (waiting === 0) return drafted;

@@ -15,7 +15,7 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import { isServing } from './quorums.ts';
 import type { TaskIndex } from './taskIndex.ts';
 
-/** A class of equal tasks, and the book of the pool in which they run. */
+/** A class of equal tasks, and the book that compares them with the fair shares of their pool. */
 interface ClassInBook {
   readonly book: ShareBook;
   readonly taskClass: TaskClass;
@@ -34,6 +34,7 @@ export function isCoveredWithoutExtraPod(
   // A share covers larger Pods first. If it covers the extra Pod, nobody can reclaim that Pod. So
   // once the extra Pod serves, the victim must go instead.
   if (isServing(extra) && isCovered(ofExtra) && !isCovered(victim)) return false;
+  // Ask about the victim while the book has one task fewer in the extra Pod's class.
   return ofExtra.book.supposing(ofExtra.taskClass, -1, () => isCovered(victim));
 }
 

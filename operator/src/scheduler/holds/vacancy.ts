@@ -2,10 +2,10 @@ import { CAUSES, type Replacement } from './replacement.ts';
 import type { Entry, Instance } from './replacementTable.ts';
 
 /**
- * The room of a guest that has been stopped, which Mezzo holds for the Pod that will replace it.
- * For example, a Deployment deletes an old Pod of 2 CPUs in a rollout, and creates the new Pod a
- * moment later. In between, those 2 CPUs are a vacancy, and other pending work cannot start in
- * them.
+ * The room of a stopped guest, `old`, which Mezzo holds for the Pod that will replace it. For
+ * example, a Deployment deletes a Pod of 2 CPUs in a rollout, and creates the new Pod a moment
+ * later. In between, those 2 CPUs are a vacancy, and other pending work cannot start in them.
+ * `heir` names the ReplicaSet for whose Pods Mezzo has evicted the guest, if it has.
  */
 export interface Vacancy extends Instance, Pick<Replacement, 'old' | 'heir' | 'isForRollout'> {
   /** True if the room could not be held, so that at most the quota is kept. */

@@ -16,9 +16,8 @@ interface Change<T> {
 
 type RoomOf<T> = (value: T) => Resources;
 
-/** Keeps one value per agent, in the order of their last changes. */
+/** Keeps one value per agent, in the order of their last changes. Each change has a `version`. */
 export class ChangeLog<T> {
-  /** Increases with every change. */
   version = 0;
   readonly #latest = new Map<AgentId, Change<T>>();
   /** The changes, oldest first. It keeps superseded ones until they make up half of it. */

@@ -5,10 +5,7 @@ import { memoize } from '../../../../common/model/memo.ts';
 import { byUrgency } from '../../placement/jobOrder.ts';
 import type { GatheredState } from './gatherPreemption.ts';
 
-/**
- * Returns the agents of a workload's members, with one entry per member. A member is a task that
- * keeps running, or an instance for which all its room is held.
- */
+/** Returns the agent of each task that keeps running, and of each hold with its `whole` room. */
 export const membersOf = (
   { forecast, whole }: GatheredState,
   { jobKey, jobUid }: TaskGroup,
@@ -48,6 +45,5 @@ function withOneRank(tasks: readonly PendingTask[]): readonly PendingTask[] {
   );
 }
 
-/** Divides tasks into one list for each group. */
 export const byGroup = (tasks: readonly PendingTask[]) =>
   [...Map.groupBy(tasks, ({ group }) => group).values()] as [PendingTask, ...PendingTask[]][];

@@ -14,6 +14,7 @@ import type { Wake } from './repeatPasses.ts';
 export const MAX_PER_NAMESPACE = 32;
 
 interface OpenPlan {
+  /** The search's model of the cluster. Later searches in the same object have seen this plan. */
   readonly state: Plan['state'];
   readonly rooms: readonly PlannedRoom[];
   readonly isStored: Promise<boolean>;
@@ -46,7 +47,6 @@ export class OpenPlans {
   readonly #open = new Map<string, OpenPlan>();
   /** The roles that have searched while a plan was open. They search again if a plan is not stored. */
   readonly #searchedRoles = new Set<string>();
-  /** The workloads whose plans have ended in these ways since `forgetFailures`. */
   readonly #failures = new Map<string, 'conflicted' | 'failed'>();
 
   constructor(wake: (wake: Wake) => void) {

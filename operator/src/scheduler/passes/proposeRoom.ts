@@ -44,7 +44,7 @@ export function hasRoomFor(
 
 function findsFreeRoom(tools: PlanTools, state: GatheredState, group: TaskGroup, wanted: Wanted) {
   releaseOwnPartialHolds(state, group, wanted.tasks);
-  // The room that other large tasks and gangs have accumulated counts as occupied.
+  // `kept` is the accumulated room that this group may not take. `beside` occupies it meanwhile.
   const { kept } = splitAccumulations(tools, state, group);
   const search = () => decidePreemption(state, group, { ...wanted, stopsNothing: true });
   return state.accumulated.beside(kept, search).plans.length > 0;
@@ -75,10 +75,7 @@ export interface Supposed
   readonly stopped?: readonly TaskView[];
 }
 
-/**
- * Returns the preemption plans that a pass would make for `tasks` tasks of a group.
- * Input: each agent in `besides` is assumed to start one more task of the group first.
- */
+/** Plans room for `tasks` tasks of a group, after one more has started on each of `besides`. */
 export function proposeRoom(
   tools: PlanTools,
   group: TaskGroup,
@@ -86,6 +83,7 @@ export function proposeRoom(
   { tasks, started = [], stopped = [], ...rest }: Supposed & { readonly tasks: number },
 ): Decision {
   const imagined = { ...rest, group, tasks: besides.length + tasks };
+  // Without free room, the search may run again (`displaces`), less the holds that would yield.
   const { found, yielding } = searchWithYielding(tools, { imagined }, (state, displaces) => {
     const { forecast } = state;
     releaseOwnPartialHolds(state, group, imagined.tasks);
@@ -95,6 +93,7 @@ export function proposeRoom(
       if (agent !== undefined) forecast.place(start.group, agent);
     }
     const { usable, kept } = splitAccumulations(tools, state, group);
+    // Search only if a pass could take something: victims, offers, or accumulated or held room.
     const isWorthIt =
       hasVictims(state, group).now || forecast.hasOffers || usable.length > 0 || displaces;
     const wanted = { tasks: isWorthIt ? tasks : 0, maxVisits: MAX_GROUP_VISITS };

@@ -24,10 +24,8 @@ const TIERS = [
   { tier: 'preemptible', maxVisits: 25_000 },
 ] as const;
 
-/** The work of one tier in one pass. */
-type Budget = (typeof TIERS)[number] & { visits: number; visitsWithPlans: number };
+type TierBudget = (typeof TIERS)[number] & { visits: number; visitsWithPlans: number };
 
-/** What the searches of one pass share. */
 export interface PassScope {
   readonly pass: Pass;
   /** The version of the cluster at which the pass began. */
@@ -37,15 +35,19 @@ export interface PassScope {
 }
 
 interface Parts extends SearchParts {
-  /** The workloads that must not search, because the end of a broken preemption is not stored yet. */
+  /** These must not search: their last plan can no longer work, but is still in their status. */
   readonly stillBroken: ReadonlySet<string>;
   /** Makes room by moving tasks to other agents. Unset if moves are off. */
   readonly moves: MovePasses | undefined;
 }
 
 /**
- * Decides which waiting groups (`Contender`) search for room in a pass, and runs their searches in
- * order until the pass has used up its limit of work.
+ * Runs the searches of a pass for the waiting groups (`Contender`), in four steps:
+ * 1. Note the groups that no eviction can help.
+ * 2. Divide the room of terminating tasks among the production roles that compete for it.
+ * 3. For each tier, serve the updates and then the groups, until the tier's visits are used up.
+ * 4. Note on which agents the failed groups will reclaim once their delay is over.
+ * The pass works in *slices*. Between them other work runs, so its forecast may become outdated.
  */
 export class Searches {
   readonly #parts: Parts;
@@ -62,6 +64,7 @@ export class Searches {
     const { tools, order, writes, moves } = this.#parts;
     const { pass, version, roles } = scope;
     await pass.run(this.#findHopeless(scope));
+    // Once an accumulation is complete, younger jobs must wait for the next large job in line.
     tools.scheduler.nextInLine.noteHolds(() => tools.holds.list());
     await this.#holdComingRoom(scope);
     const dueByTier = Map.groupBy(this.#due(scope), ({ tasks }) => tasks[0].group.tier);
@@ -83,7 +86,6 @@ export class Searches {
     await expectReclaims(tools, pass, this.#delayed.splice(0));
   }
 
-  /** Returns the groups that are due to search, because their last outcome may be outdated. */
   #due({ pass, version, roles }: PassScope): readonly Contender[] {
     const hasOffers = this.#parts.tools.allocation.offers().length > 0;
     return pass
@@ -95,6 +97,7 @@ export class Searches {
   #isDue(contender: Contender, version: number, hasOffers: boolean): boolean {
     const { tools, outcomes, stillBroken } = this.#parts;
     const outcome = outcomes.validFor(contender);
+    // `awaitsOffers`: the last search was skipped, as there was no victim and no offer to rescind.
     const isCurrent = outcome?.version === version && !(outcome.awaitsOffers && hasOffers);
     if (isCurrent) return false;
     const { jobKey } = contender.tasks[0].group;
@@ -103,7 +106,6 @@ export class Searches {
     return (tools.scheduler.rejectionOf(jobKey)?.retryAtMs ?? 0) <= tools.clock.nowMs();
   }
 
-  /** Notes for each due group whether it faces an obstacle that no eviction can remove. */
   *#findHopeless(scope: PassScope): Generator<void, void> {
     const { obstacles, index } = this.#parts.tools;
     const { hopeless } = this.#parts.outcomes;
@@ -156,8 +158,11 @@ export class Searches {
     }
   }
 
-  /** Searches for the groups of one tier. Once the budget is used up, the others are skipped. */
-  async #searchInOrder(scope: PassScope, due: readonly Contender[], budget: Budget): Promise<void> {
+  async #searchInOrder(
+    scope: PassScope,
+    due: readonly Contender[],
+    budget: TierBudget,
+  ): Promise<void> {
     const { outcomes, order, writes } = this.#parts;
     const { pass } = scope;
     const visitsAtStart = pass.visits;

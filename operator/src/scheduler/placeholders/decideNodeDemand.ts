@@ -70,10 +70,7 @@ interface DemandFacts {
   readonly choicesOf: (group: TaskGroup) => PoolChoices;
 }
 
-/**
- * The use of quotas so far. A placeholder counts once in the cluster's limits, but in each pool that
- * it names.
- */
+/** The use of quotas. A placeholder counts once in the cluster, and in each pool it may go to. */
 type Charged = Record<'cluster' | 'pools', QuotaUse>;
 
 /**
@@ -147,7 +144,7 @@ function withinLimits(
   return decidePoolAsks(group, { choices, count, allowedIn, sinceMs, nowMs }).map((ask) => {
     const takesAnyPool = !hasPreference && ask.pools.length === choices[0]?.length;
     if (takesAnyPool) return { ...demand, count: ask.count };
-    // The constraint keeps `decideHeldRoom` out of the other pools.
+    // `decideHeldRoom` later adds placeholders for kept room. This limits it to the asked pools.
     const values = ask.pools.map(({ name }) => name);
     const rule = { attribute: POOL_ATTRIBUTE, operator: 'In', values } as const;
     return { ...demand, ...ask, group: { ...group, constraints: [...group.constraints, rule] } };
@@ -196,9 +193,8 @@ function divideEvenly(applicants: readonly Applicant[], maxPods: number): readon
     });
 }
 
-/** Truncates the demands so that they have at most `tasks` tasks in total. */
-function truncate(demands: readonly NodeDemand[], tasks: number): readonly NodeDemand[] {
-  let left = tasks;
+function truncate(demands: readonly NodeDemand[], maxTasks: number): readonly NodeDemand[] {
+  let left = maxTasks;
   return demands.flatMap((demand) => {
     const count = Math.min(left, demand.count);
     left -= count;

@@ -25,7 +25,7 @@ export type PoolChoices = readonly (readonly PoolChoice[])[];
 
 export interface PoolWait {
   readonly awaited: readonly string[];
-  /** The later pools. The first of them opens at `untilMs`. */
+  /** The pools of the steps after that of `awaited`. The next step opens at `untilMs`. */
   readonly closed: readonly string[];
   readonly untilMs: number;
 }
@@ -79,9 +79,8 @@ export function decidePoolWait(group: TaskGroup, facts: WaitFacts): PoolWait | u
 }
 
 /**
- * Returns the pools of a step that can run the task, or of whose Pool object no node exists to judge
- * by. A node that came during the wait does not count against its pool: its devices may not be
- * advertised yet.
+ * Returns the pools that can run the task, and those whose Pool object has no node to judge by. A
+ * node that came during the wait does not count: its devices may not be advertised yet.
  */
 export function possibleIn(step: readonly PoolChoice[], sinceMs: number): readonly PoolChoice[] {
   const poolObjectOf = ({ name }: Pool) => name.split('/')[0];

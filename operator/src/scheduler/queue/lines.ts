@@ -22,7 +22,7 @@ import type { Demand } from '../workload.ts';
 const SAFETY_MS = 60_000;
 /**
  * If more agents than this have changed, a line searches all agents instead of the changed ones,
- * because only such searches let a round end.
+ * because only such searches let a *round* end: a part of a cycle that runs without a pause.
  */
 const MASS_CHANGE = { minAgents: 100, ofAll: 0.1 } as const;
 const ALL_AGENTS = undefined;
@@ -49,10 +49,10 @@ export interface Line {
 interface NeedClass {
   readonly key: string;
   readonly need: Need;
-  /** Equal for the needs of one size. */
+  /** A cache key that is equal for all needs with the same resources. */
   readonly size: string;
   readonly lines: Set<Line>;
-  /** Set while a quota blocks the lines: the least that it allowed at a miss. More wakes them. */
+  /** The smallest amounts that the quotas allowed at any miss. If one grows, the lines wake. */
   allowance?: Miss['allowance'];
   /** When the lines are woken without an event. */
   wakeAtMs?: number;
@@ -73,13 +73,11 @@ export class Lines {
   /** The pools that have had their turns since `placeTasks` last began to go through all pools. */
   readonly visitedPools = new Set<string>();
   readonly #byWorkload = new Map<string, readonly Line[]>();
-  /** The lines of each workload, by its key. */
   readonly byWorkload: ReadonlyMap<string, readonly Line[]> = this.#byWorkload;
   readonly #byNeed = new Map<string, NeedClass>();
   #roles: ReadonlySet<RolePath> | undefined;
   #holds: LedgerNews['holds'] = new Map();
-  /** The keys of the workloads with a hold. */
-  readonly #holders = new Set<string>();
+  readonly #keysWithHolds = new Set<string>();
 
   /** Replaces the tasks of a workload. A line sleeps on if its group is equal and it has no new task. */
   set(key: string, pending: readonly Demand[]): void {
@@ -104,7 +102,7 @@ export class Lines {
     }
 
     // A waiting task with a hold counts for the Pod rules of others, so its end may unblock them.
-    if ([...obsolete].some((line) => line.hasMissed) && this.#holders.has(key))
+    if ([...obsolete].some((line) => line.hasMissed) && this.#keysWithHolds.has(key))
       this.wake(this.blockedByPods);
     for (const line of obsolete) this.#remove(line);
     if (lines.length === 0) this.#byWorkload.delete(key);
@@ -152,6 +150,7 @@ export class Lines {
       if (recheck === 'all') line.agentsToTry = ALL_AGENTS;
       else for (const id of recheck) line.agentsToTry?.add(id);
     }
+    // `recheck` names agents whose obstacle ends without an event, so the line cannot sleep.
     const mustRecheck = line.agentsToTry === ALL_AGENTS || line.agentsToTry.size > 0;
     if (mustRecheck) this.awake.add(line);
   }
@@ -200,8 +199,7 @@ export class Lines {
 
   #wakeOnRoom(needClass: NeedClass, search: RoomSearch, changed: readonly AgentId[]): void {
     const hasRoom = search.rooms(changed).next().done !== true;
-    // A quota forbids the room. Remember that, because the agent may not change again when the quota
-    // grows.
+    // If a quota forbids the room, wait for it to grow: the agent may not change again by then.
     if (search.isOverQuota) noteAllowance(needClass, search.allowance);
     if (!hasRoom) return;
     for (const line of needClass.lines) {
@@ -213,11 +211,11 @@ export class Lines {
 
   /** Wakes the workloads whose holds have changed. A hold's end may also satisfy a rule about other Pods. */
   #wakeHolders(now: LedgerNews['holds']): void {
-    this.#holders.clear();
+    this.#keysWithHolds.clear();
     for (const agent of new Set([...this.#holds.keys(), ...now.keys()])) {
       const before = this.#holds.get(agent) ?? [];
       const holds = now.get(agent) ?? [];
-      for (const { jobKey } of holds) this.#holders.add(jobKey);
+      for (const { jobKey } of holds) this.#keysWithHolds.add(jobKey);
       if (equalJson(before, holds)) continue;
       const holders = [...before, ...holds].flatMap(({ jobKey }) => this.of(jobKey));
       this.wake(holders);
@@ -262,8 +260,8 @@ export class Lines {
   }
 }
 
-function noteAllowance(needClass: NeedClass, met: readonly number[]): void {
-  needClass.allowance = met.map((amount, at) =>
+function noteAllowance(needClass: NeedClass, allowed: readonly number[]): void {
+  needClass.allowance = allowed.map((amount, at) =>
     Math.min(amount, needClass.allowance?.[at] ?? amount),
   );
 }

@@ -16,7 +16,7 @@ interface Options {
   readonly isPlaced: (task: PendingTask) => boolean;
   /** Returns the share of each job. A role with `jobOrder: fair` sorts its jobs by share. */
   readonly jobShares: () => JobShares;
-  /** Returns a key that equal workloads share. */
+  /** Returns a key that equal workloads share, or undefined if this one can join no backlog. */
   readonly backlogKeyOf: (demands: readonly Demand[]) => string | undefined;
   /** The queue calls this function when a back-off ends, or a workload reaches the front of its backlog. */
   readonly onDue: () => void;
@@ -70,7 +70,7 @@ export class PendingQueue {
   set(key: string, workload: Workload | undefined): boolean {
     const before = this.get(key)?.pending;
     const pending = workload?.pending ?? [];
-    // Even if no task has changed, a task needs an agent again if its Pod was deleted.
+    // A line without a miss sleeps for lack of ready tasks. A deleted Pod makes one ready again.
     this.lines.wake(this.lines.of(key).filter((line) => !line.hasMissed));
     if (pending === before || (before === undefined && pending.length === 0)) return false;
     if (workload === undefined || pending.length === 0) this.#workloads.delete(key);
@@ -93,6 +93,7 @@ export class PendingQueue {
   }
 
   #enqueue(key: string, pending: readonly Demand[]): void {
+    // Adds constraints that close the pools and agents which the tasks may not use yet.
     const demands = this.#options.poolWaits.apply(key, pending);
     this.backlogs.set(key, demands);
     this.lines.set(key, this.backlogs.behind(key) ? [] : demands);
@@ -115,7 +116,6 @@ export class PendingQueue {
     return fault;
   }
 
-  /** Returns a test of whether a task is ready now. */
   isReady(): (demand: Demand) => boolean {
     const { clock, isPlaced } = this.#options;
     const nowMs = clock.nowMs();

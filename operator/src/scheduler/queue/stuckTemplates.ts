@@ -23,6 +23,7 @@ export class StuckTemplates {
       const isDeleted = after === undefined || after.metadata.deletionTimestamp;
       const task = before && isDeleted ? liveTaskOf(before) : undefined;
       if (!task || !task.jobKey || task.deleting || task.readySinceMs !== undefined) return;
+      // A guest names its template in a revision label. Mezzo's own jobs have a template hash.
       const template = revisionOf(task.pod) ?? task.templateHash;
       this.#stopped.set(task.jobKey, { pod: task.key, template });
     });
