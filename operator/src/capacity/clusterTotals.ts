@@ -19,7 +19,6 @@ export const NO_FACTS: AgentFacts = { agent: undefined, allocations: [] };
 
 export type AgentChange = readonly [before: AgentFacts, after: AgentFacts];
 
-/** Adds up all agents. */
 export function countTotals(
   facts: readonly AgentFacts[],
   roles: readonly RoleSpec[],
@@ -42,7 +41,7 @@ export function totalsIn(totals: ClusterTotals, pool: string): ClusterTotals {
 
 /**
  * The sums by tier, and those of preemptible tasks, are kept only if some role needs them. False if
- * two lists of roles differ in that, so that all agents must be added up again.
+ * two lists of roles differ in that, in the cluster or a pool, so that all must be added up again.
  */
 export const needSameSums = (left: readonly RoleSpec[], right: readonly RoleSpec[]): boolean =>
   left === right ||
@@ -147,6 +146,7 @@ function sumsAfter(
  * both sides. Their roles then keep the same sum objects, so that memoized results stay valid.
  */
 function totalsAdded(changes: readonly AgentChange[], roles: readonly RoleSpec[]): ClusterTotals {
+  // `isTaken` leaves out offers. An agent is `live` if its capacity can back guarantees.
   const allocations = changes.flatMap(([before, after]) => {
     // Without reservations, what an allocation consumes does not depend on the others.
     const isAdditive = before.agent === after.agent && after.agent?.reservations.length === 0;
@@ -167,7 +167,6 @@ function totalsAdded(changes: readonly AgentChange[], roles: readonly RoleSpec[]
   };
 }
 
-/** A sum, the part that leaves it, and the part that joins it. */
 interface Terms<T> {
   readonly sum: T | undefined;
   readonly removed: T | undefined;
@@ -193,7 +192,7 @@ function newSumsByRole<T>(
   return result;
 }
 
-/** Returns undefined if nothing is left. */
+/** Returns sum + added - removed, or undefined if nothing is left. */
 function newAmounts({
   sum = {},
   removed = {},

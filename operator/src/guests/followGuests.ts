@@ -21,7 +21,8 @@ const UNLISTED_NAMESPACE = '';
 
 /**
  * A cached Pod has derived fields, such as its role, its tier and what protects it. They depend on
- * other objects. When one of those changes, this function has `withGuest` derive them again.
+ * other objects, which the index `dependsOn` lists as `Kind/name`. When one of those changes, this
+ * function has `withGuest` derive them again.
  */
 export function followGuests(world: Sources, pods: Pick<Cache<Pod>, 'revise'>): void {
   const revisePod = (pod: Pod) =>

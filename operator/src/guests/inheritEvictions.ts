@@ -37,6 +37,7 @@ const READS_AT_ONCE = 8;
  */
 export async function inheritEvictions(tools: Tools): Promise<void> {
   const { world, clock } = tools;
+  // Any eviction through the Eviction API has the cause `drained` until its reason is known.
   const evicted = world.pods
     .list()
     .filter((pod) => pod.guest !== undefined && disruptionOf(pod)?.cause === 'drained');
@@ -81,7 +82,6 @@ async function readEvents(tools: Tools, namespace: string, pods: readonly Pod[])
   }
 }
 
-/** Records the reason in the cached Pod. */
 function noteReason({ revisePod }: Tools, pod: Pod, evictedFor: string | undefined): void {
   if (evictedFor === undefined) return;
   revisePod(keyOf(pod), (cached) =>

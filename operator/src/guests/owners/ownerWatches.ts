@@ -10,7 +10,7 @@ interface Options extends Pick<ReflectorOptions<KubeObject>, 'clock' | 'rng' | '
   readonly api: Pick<KubeApi, 'list' | 'watch'>;
 }
 
-/** Reduces an owner to what shows a change of its spec or of Kueue's keys. */
+/** Reduces an owner to its `generation`, which shows a change of its spec, and Kueue's keys. */
 function outlineOf(raw: KubeObject): KubeObject {
   const { name, namespace = '', uid = '', resourceVersion = '0', generation = 0 } = raw.metadata;
   const marks = kueueMarksOf(raw.metadata);
@@ -47,8 +47,8 @@ export class OwnerWatches {
       if (event.kind !== 'deleted' && !isSame)
         this.#onChange(ownerKeyOf(namespace, { kind: ref.kind, name }));
     });
-    const api = whereAllowed(this.#options.api, cache, clock);
-    // A reflector keeps all pages until the last one has arrived.
+    const api = whereAllowed(this.#options.api, cache, clock); // A forbidden kind seems empty.
+    // A reflector keeps all pages until the last has arrived, so shrink each to save memory.
     const list: KubeApi['list'] = async (...call) => {
       const page = await api.list(...call);
       return { ...page, items: page.items.map(outlineOf) } as never;

@@ -60,7 +60,7 @@ export class CachedCluster implements SeenCluster {
   }
 
   countPods(counter: PodCounter): DomainCounts {
-    const counts = sharedCountsOf(this.#world).pods.read(counter);
+    const counts = sharedCountsOf(this.#world).pods.read(counter); // A copy.
     for (const pod of this.#assumed()) {
       const counted = this.countedAt(counter, pod, seenPodOf);
       if (counted !== undefined && !this.#isCached(pod)) addToDomains(counts, counted, 1);
@@ -68,7 +68,7 @@ export class CachedCluster implements SeenCluster {
     return counts;
   }
 
-  /** Returns where a Pod counts, or undefined if it does not. */
+  /** Returns the node and topology keys under which a Pod counts, or undefined if it does not. */
   countedAt(counter: PodCounter, pod: Pod, read = readSeenPod): Counted | undefined {
     const isCounted = counter.countsLostPods ? isPlaced(pod) : this.#isPresent(pod);
     const node = isCounted ? this.node(agentOfPod(pod) ?? '') : undefined;
@@ -91,6 +91,7 @@ export class CachedCluster implements SeenCluster {
     return pods.filter((pod) => this.#isPresent(pod)).map(seenPodOf);
   }
 
+  /** True if any placed Pod has a required anti-affinity. */
   hasPodThatAvoids(): boolean {
     return (this.#hasAvoiding ??= this.#hasPod(
       [{ index: 'avoids', values: [ANY] }],
@@ -123,10 +124,7 @@ export class CachedCluster implements SeenCluster {
     return shared.scarce;
   }
 
-  /**
-   * Returns the namespace's labels. They always include `kubernetes.io/metadata.name`, which
-   * Kubernetes sets on every namespace.
-   */
+  /** Always includes `kubernetes.io/metadata.name`, which Kubernetes sets on every namespace. */
   labelsOfNamespace(name: string): Readonly<Record<string, string>> {
     const labels = this.#world.namespaces.get({ name })?.metadata.labels;
     return { ...labels, 'kubernetes.io/metadata.name': name };
@@ -201,7 +199,7 @@ function followCaches(world: Caches): SharedCounts {
 const differ = <T>(before: T | undefined, after: T | undefined, partOf: (object: T) => unknown) =>
   before === undefined || after === undefined || !equalJson(partOf(before), partOf(after));
 
-/** Caches the `SeenNode` of each Node. Node objects never change, so an entry stays valid. */
+/** Node objects never change, so a cached result stays valid. */
 export const seenNodeOf = memoizeInKey((node: Node): SeenNode => {
   const { name, labels = {} } = node.metadata;
   return {

@@ -16,7 +16,7 @@ import type { Forecast } from './forecast.ts';
  * tells which running tasks could be stopped so that the check passes.
  */
 export interface AgentObstacle extends Refusal {
-  /** A cache key: the same victims on other agents can remove all obstacles with this id. */
+  /** A cache key: victims elsewhere that remove one obstacle remove all with the same id. */
   readonly id: string;
   /** The role whose limit is in the way. A victim on another agent helps only within this role's subtree. */
   readonly limitOf?: string | undefined;
@@ -64,16 +64,17 @@ export function obstacleOn(
   const isIgnored = ignoresSpread && failed?.code === 'TopologySpread';
   const fitsOnAgent = check === undefined || failed === undefined || isIgnored;
   if (fitsOnAgent) {
-    // Only a quota can be in the way. A task that takes the room of leaving tasks may borrow all unused
-    // guarantees. Otherwise it would evict further tasks, only to free the guarantee of an idle framework.
+    // Only a quota can be in the way. Preemptible tasks may borrow the unused guarantee of a role,
+    // unless it `isUnlent`, as for a silent framework. A task that takes the room of leaving tasks
+    // may borrow that too, or it would have to evict more tasks only to keep that guarantee free.
+    // `withAllLent` is the use of quota under that rule, or undefined if no role `isUnlent`.
     const withAllLent = ifAllWereLent(forecast.quota);
     const mayBorrowAll = withAllLent !== undefined && forecast.leavingFrom(agent.id).length > 0;
     const quota = mayBorrowAll ? withAllLent : forecast.quota;
     const veto = quotaVeto(quota, requestOn(host, group));
     if (veto === undefined) return undefined;
-    const isByLimit = veto.causes !== undefined;
-    // A victim also helps if it frees reserved resources on this agent. The waiting task can use
-    // these resources without needing more quota.
+    const isByLimit = veto.causes !== undefined; // A guarantee's veto lists no causes.
+    // Room in a Reservation needs no further quota, so a victim also helps if it frees some here.
     const freesReserved = (task: TaskView): boolean =>
       task.agent === agent.id && amountOf(task.reserved, veto.resource) > 0;
     return {
@@ -84,6 +85,7 @@ export function obstacleOn(
       isEasedBy: (task) => freesReserved(task) || veto.isEasedBy(forecast.charged(task)),
       isFutile: (task) => !freesReserved(task) && veto.isFutile?.(task) === true,
       lacks: { [veto.resource]: amountOf(group.resources, veto.resource) },
+      // With reserved room, victims may have to free less than the excess over the limit.
       shortage: agent.reservations.length === 0 ? shortageOf(veto) : undefined,
       reach: 'cluster',
     };
@@ -123,8 +125,8 @@ function limitInTheWay(veto: QuotaVeto, { tier }: TaskGroup): LimitInTheWay {
 
 /**
  * Whether a chosen victim may itself have caused the obstacle, so that other victims may succeed.
- * For example, the waiting task may have an affinity to the victim. Or the victim may free only
- * reserved room, and use up the evictions that its role's borrowing allows.
+ * For example, the waiting task may have an affinity to the victim. Or the victim frees only room
+ * that is reserved for others (`Insufficient`), and its role has no borrowed task left to evict.
  */
 export const mayBeCausedByVictims = ({ veto: { code } }: AgentObstacle): boolean =>
   code === 'Insufficient' ||

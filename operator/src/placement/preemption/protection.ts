@@ -58,7 +58,10 @@ export function spares(
   );
 }
 
-/** Asks the book of the task's pool about the task in its grade. Undefined without books. */
+/**
+ * Asks the book of the task's pool whether the task is beyond its role's share even if production
+ * did not come first, or only because it does (`isCrowdedOut`). Undefined without books.
+ */
 export function askBook(
   forecast: Forecast,
   task: TaskView,
@@ -112,8 +115,8 @@ export const protectionOfHold = (
   isExempt,
   exceedsShare() {
     const { books } = forecast;
-    // With `savesEssential`, the books no longer count that essential victim. The role would
-    // wrongly look as if it were within its share.
+    // The taker's plan has already removed an essential task of this role from the books. The role
+    // would wrongly look as if it were within its share.
     if (books === undefined || savesEssential) return true;
     const book = books.in(poolOf(agent).name);
     const own = { ...books.classOfWaiting(group), grade };

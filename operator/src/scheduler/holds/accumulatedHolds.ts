@@ -40,10 +40,7 @@ export interface Accumulation {
  */
 export class AccumulatedHolds implements HoldSource {
   readonly #options: Options;
-  /**
-   * The `status.gathering` values that are still being written, by workload key. The room that they
-   * describe is already held, because other work could otherwise take it during the write.
-   */
+  /** The records being written, by workload key. Their room is held, or others could take it. */
   readonly #beingSaved = new Map<string, StoredAccumulation>();
 
   constructor(options: Options) {

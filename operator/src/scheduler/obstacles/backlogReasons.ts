@@ -43,7 +43,7 @@ export class BacklogReasons {
     }
     const awaited = OBSTACLES.filter((obstacle) => met.has(obstacle));
     if (awaited.length === 0) return undefined;
-    obstacles.forget(jobKey);
+    obstacles.forget(jobKey); // Its own obstacles need not be followed any more.
     const causes = [{ code: 'BehindBacklog', count: FRONT, awaited }] as const;
     return { fits: false, causes, heldBack: [], isLasting: true };
   }

@@ -44,7 +44,7 @@ export function enterWholeHolds(
 ): CheckedHold[] {
   const enteredGroups = new Set<TaskGroup>();
   const agentsWithReadyHold = new Set<string>();
-  // The room of these victims is already subtracted from their own holds, so no hold defers it.
+  // Each victim's room passes to its own hold, so no other hold counts it as `stillUsed` below.
   const allVictims = victimsOnOwnAgent(requests);
   const verdicts = requests.map((request): CheckedHold => {
     const pendingGroup = request.group ?? pendingGroupOf(workloads, request);
@@ -53,6 +53,7 @@ export function enterWholeHolds(
       return { target: request, state: 'waiting', whyBroken: CANNOT_START };
     const { replaces } = request;
     const needs = pendingGroup ?? substituteFor(workloads, request, request.victims);
+    // The forecast has no revocable capacity, so only the other needs are checked.
     const firmNeeds = isEmpty(needs.revocable) ? needs : withoutRevocable(needs);
     const group = replaces === undefined ? firmNeeds : { ...firmNeeds, replaces };
     enteredGroups.add(group);
@@ -60,8 +61,9 @@ export function enterWholeHolds(
     // members, and the members that need no victims are not in the forecast yet.
     const ignoresSpread = workloads.get(request.jobKey)?.records.gathering?.phase === 'Starting';
 
-    // Example: an agent has 2 free CPUs, held for A, and a terminating task on 2 more. B's hold *defers*
-    // those 2 and waits. Otherwise they would count twice, and the agent would seem too full for A.
+    // Say 2 free CPUs are held for A, which is ready to start, and B's hold is for the 2 CPUs of a
+    // terminating task. B's hold *defers* them: it waits, and leaves them out for now. Otherwise
+    // they would count for both that task and B, and the agent would seem too full for A.
     const stillUsed = lazy(() => roomStillUsed(forecast, request, allVictims, group));
     const deferred = agentsWithReadyHold.has(request.agent) ? stillUsed() : {};
     const mayStopOldTask = awaitsOnlyItsOldTask(request) && isEmpty(stillUsed());
@@ -74,7 +76,7 @@ export function enterWholeHolds(
     const deferredFor = leavingExcept(forecast, request.agent, allVictims);
     return { ...verdict, target: request, state: 'waiting', deferred, deferredFor };
   });
-  for (const group of enteredGroups) forecast.forget(group);
+  for (const group of enteredGroups) forecast.forget(group); // Drops only a cache.
   return verdicts;
 }
 
@@ -154,7 +156,8 @@ function placeWhole(
   const { awaitsQuota, awaitsTasks } = isKeptForGuarantee
     ? { awaitsQuota: false, awaitsTasks: true }
     : delayOn(forecast, group, agent);
-  // Without victims, the lack of quota may only be a double count, which `handovers` corrects.
+  // Room that passes from a leaving task to a hold is charged to both. `handovers` records each
+  // such passing (`add`), and tells whether quota is lacking only by that double count (`allows`).
   const lacksQuota =
     awaitsQuota && (request.victims.length > 0 || !handovers.allows(group, agent, request.purpose));
   const placed = forecast.place(group, agent);

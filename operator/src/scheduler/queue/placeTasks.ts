@@ -9,7 +9,9 @@
  * 3. Two kinds of task go before the order of shares (`#defers`, `#clientsBefore`): a task that could
  *    evict the task whose turn it is, and a service's task that is *served first* (`ServedFirst`).
  *
- * A *cursor* points at a line's next task. A line whose best place is in another pool moves there.
+ * A *cursor* points at a line's next task. A role's queue in a pool has its next cursor last. A
+ * line whose best place is in another pool moves there. After a *miss*, in which its task found no
+ * place, a line tries only the agents that have changed (`agentsToTry`), or all if that is unset.
  */
 
 import { isEssential } from '../../../../common/model/grade.ts';
@@ -78,12 +80,12 @@ class Placing {
   readonly #placedByService = new Map<string | undefined, number>();
   /** The queued lines whose next task could preempt the lower tiers. */
   readonly #preemptingLines = new Set<Line>();
-  /** The queued lines that were served first when they were queued. */
+  /** The queued lines that had the right to be served first when they were queued. */
   readonly #servedFirstLines = new Set<Line>();
   readonly #queues: PoolQueues;
   /** True once the round has done something that the next round need not repeat. */
   #hasProgress = false;
-  /** The agents that repeated searches have read in vain. A limit of their own protects other lines. */
+  /** Counts the agents that repeated searches read in vain. Its own limit protects other lines. */
   #rescanned = 0;
   /** The last result of `#reclaimerOf`, which tries this role first the next time. */
   #lastReclaimer: RolePath | undefined;
@@ -143,7 +145,7 @@ class Placing {
     this.#queues.skipUnchanged(toTry, rooms);
     for (const cursor of toTry.flatMap((line) => this.#cursorOf(line, 0))) this.#enqueue(cursor);
     if (!this.#visitPools()) return false;
-    // Even in a pool without lines, one framework may have to get its offer before another.
+    // One framework may evict another's tasks, so their offers need an order in every pool.
     if (this.#input.precedence?.exposedFrameworks().length)
       for (const { name } of rooms.pools) this.#visit(name);
     return true;
@@ -226,7 +228,8 @@ class Placing {
       .concat(frameworks);
     // In the stage `rest`, which follows the guarantees, `#defers` has just looked for a reclaimer.
     if (evictors.length > 0 || isServedFirst || stage === 'rest') return evictors;
-    // A role that uses 6 CPUs of a guarantee of 7 has the first turn, but would borrow a task of 3.
+    // A role that uses 6 CPUs of its guarantee of 7 has the first turn. But a task of 3 CPUs would
+    // exceed the guarantee, so another role might reclaim it.
     const role = this.#reclaimerOf(own, pool);
     return role === undefined ? [] : [{ role }];
   }
@@ -339,7 +342,8 @@ class Placing {
   #try(line: Line, demand: Demand, turnIn?: readonly string[]): 'placed' | 'missed' | 'elsewhere' {
     const { task } = demand;
     const count = Math.min(line.demands.length, MAX_PER_ROUND.tasks);
-    // If an equal task has found no room, this one can start only in its own hold.
+    // If an equal task has found no room, this one can start only in its own hold. That is not so
+    // if a rule about other Pods was in the way (`isRuled`), or an obstacle that may pass unseen.
     const lastMiss = line.group.gang ? undefined : this.#misses.get(line)?.at(-1);
     const needsOwnHold = lastMiss && !lastMiss.isRuled && !lastMiss.recheck?.length;
     const agentsToTry = needsOwnHold ? [] : line.agentsToTry;

@@ -82,7 +82,7 @@ interface Memory {
 /** The terms of a burst that a waiting group may have now. */
 interface Grant {
   readonly facts: BurstFacts;
-  /** The roles that the burst whose remainder this one uses held against. */
+  /** If this burst uses the remainder of another, the roles that the other held against. */
   readonly inheritedAgainst: Burst['against'];
   /** How long the burst may wait for its room. */
   readonly patienceMs: number;
@@ -115,8 +115,7 @@ export interface BurstOffer extends Outlook {
 export class Bursts {
   readonly #tools: PlanTools;
   readonly #histories: BurstHistories;
-  /** By the uid of the workload. */
-  readonly #memories = new BoundedMap<string, Memory>(MAX_REMEMBERED);
+  readonly #memories = new BoundedMap<string, Memory>(MAX_REMEMBERED); // By the workload's uid.
   /** The roles, with their weights, for which running work was last judged. */
   #judgedRoles: readonly RoleSpec[] | undefined;
 
@@ -134,7 +133,7 @@ export class Bursts {
     });
   }
 
-  /** Decides whether a waiting group may have a burst in the pool now. */
+  /** Decides whether a waiting group may have a burst now. No `pool` means all pools. */
   #judge(group: TaskGroup, pool: string | undefined): Verdict {
     const { index, clock, workloads } = this.#tools;
     const { role, jobUid } = group;
@@ -147,7 +146,7 @@ export class Bursts {
     const branch = exceededBranchOf(facts);
     if (branch === undefined) return UNNEEDED;
 
-    // Does the role deserve a new burst, or the remainder of its last one?
+    // Does the role deserve a new burst, or the remainder of its last? If not, `decide…` says why.
     const history = this.#histories.get(pool, branch);
     const { last, pausedUntilMs, missedAtMs, usualEndMs } = history;
     const nowMs = clock.nowMs();
@@ -167,6 +166,7 @@ export class Bursts {
     if (whyUndeserved !== undefined) return refused(whyUndeserved);
     if (present) return { ...grant, after: present.workload, patienceMs: usualEndMs - nowMs };
     if (nowMs < pausedUntilMs) return refused(describePause(history, branch));
+    // The burst may wait for room as long as the work has waited, within the bounds of a phase.
     return { ...grant, patienceMs: asPhaseMs(nowMs - Math.max(sinceMs, missedAtMs)) };
   }
 
@@ -250,8 +250,8 @@ export class Bursts {
     const hasHold = (key?: string) => holds.requests().some(({ jobKey }) => jobKey === key);
     const memory = entryOf(this.#memories, workload.uid, (): Memory => ({}));
 
-    // Find out which role, if any, has taken the burst's room.
-    // If the evictor has no hold while the work still runs, its plan was refused or abandoned.
+    // Which role has taken the burst's room? `notePlan` has named the `evictor`. If that has no
+    // hold while the work still runs, its plan was refused or abandoned.
     if (memory.evictor && runs && !hasHold(memory.evictor.jobKey)) memory.evictor = undefined;
     const taker = isRunningPhase ? memory.evictor : this.#intruderOf(workload, record);
     const takenBy = runs ? undefined : taker?.role;
@@ -342,11 +342,11 @@ export class Bursts {
     const snapshot = shares.refresh();
     if (snapshot.roles === this.#judgedRoles || !hasFairShare(snapshot.roles)) return;
     const books = shares.read(snapshot);
-    const samples = new Map<RunningClass, TaskView>();
+    const oneTaskByClass = new Map<RunningClass, TaskView>();
     for (const { rank, tasks } of index.kinds())
       for (const task of rank.tier === 'preemptible' ? tasks : [])
-        if (!task.deleting) samples.set(index.classOf(task), task);
-    await tryEach([...samples], async ([running, { pod, jobKey = frameworkKeyOf(pod) }]) => {
+        if (!task.deleting) oneTaskByClass.set(index.classOf(task), task);
+    await tryEach([...oneTaskByClass], async ([running, { pod, jobKey = frameworkKeyOf(pod) }]) => {
       const workload = workloads.get(jobKey);
       if (workload === undefined || workload.records.burst) return;
       const gang = workload.gang && { gang: workload.gang };
@@ -367,8 +367,8 @@ export class Bursts {
   }
 
   /**
-   * Gathers the shares and past use by which work is judged. `running` is the work of the role's
-   * present burst, which is left out of what the role holds `beside` the judged work.
+   * Gathers the shares and past use by which work is judged. `beside` is what the role holds
+   * without its sub-roles (`ownPath`), less `running`, the work of its present burst.
    */
   #factsOf(
     { role, pool, resources }: BurstWork,

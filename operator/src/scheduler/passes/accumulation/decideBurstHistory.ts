@@ -71,11 +71,12 @@ export function withBurst(history: BurstHistory, burst: Burst, facts: StepFacts)
   const pausedUntilMs =
     overrunMs > 0 || hasLostRoom
       ? nowMs + PAUSE_FACTOR * history.gatheredMs + overrunMs
-      : history.pausedUntilMs;
+      : history.pausedUntilMs; // As set at the end of the accumulation.
   const hasRemainder = !hasLostRoom && !facts.hasCaughtUp();
   return { ...history, last: burst, hasRun: true, usualEndMs, pausedUntilMs, hasRemainder };
 }
 
+/** Returns the burst's `until`, less the time by which a declared run time has extended it. */
 function usualEndOf(history: BurstHistory, burst: Burst, facts: StepFacts): number {
   const { last } = history;
   const untilMs = parseTime(burst.until);

@@ -24,7 +24,7 @@ export interface StepFacts {
   readonly isFollowing: boolean;
   /** Whether the workload may have held room other than `gathering`. */
   readonly mayHoldRoom: () => boolean;
-  /** True if the burst's role has had its part by now, so that no further burst may follow. */
+  /** True if the role's recent use or the claims of other roles forbid a further burst. */
   readonly hasCaughtUp: () => boolean;
   /** Returns how long the burst usually runs, after it has accumulated for the given time. */
   readonly lengthMs: (accumulatedMs: number) => number;

@@ -58,6 +58,7 @@ function findViablePlaces(
   outlook: Outlook,
 ) {
   const { record, lacking } = accumulation;
+  // A `lacking` place, or its gang, is short of room, or it has room but no Pod yet (`isIdle`).
   const takenByOthers = lacking.some(({ isIdle }) => isIdle) ? lostPlaces(state, accumulation) : [];
   const isWanted = ({ group: own, hold }: JudgedPlace): boolean =>
     own !== undefined && fits(own.resources, hold.resources) && !takenByOthers.includes(hold);
