@@ -1,6 +1,6 @@
 /**
  * Builds keys that are equal for interchangeable waiting tasks, so that one search can answer for
- * them all. Example: 5,000 AdhocJobs from one template differ only in name and age. They get one key,
+ * them all. Example: 5,000 jobs from one template differ only in name and age. They get one key,
  * and form one backlog.
  */
 
