@@ -17,8 +17,8 @@ export function correctionOf(
   const pool = poolNamed(objects, name);
   if (pool === undefined) return adviceOnUnknownPool(name, objects, live);
   // A Pool of higher precedence may select the same nodes.
-  const taker = poolForLabels(objects, pool.selector)?.name ?? name;
-  return taker === name ? undefined : `pool ${taker} takes all its nodes, so write ${taker}`;
+  const winner = poolForLabels(objects, pool.selector)?.name ?? name;
+  return winner === name ? undefined : `pool ${winner} takes all its nodes, so write ${winner}`;
 }
 
 function adviceOnUnknownPool(

@@ -32,8 +32,8 @@ const MAX_SIGHTINGS = 1_000;
 export function createSchedulerVictimRecorder(tools: RecordTools): Controller {
   const { world, clock } = tools;
   const sightings = new BoundedMap<string, Sighting>(MAX_SIGHTINGS);
-  const see = (victim: Pod): readonly string[] => {
-    // A guest that was admitted without a node is meant to displace such Pods, so that is not recorded.
+  const noteSighting = (victim: Pod): readonly string[] => {
+    // A guest that was admitted without a node is meant to displace an expendable Pod.
     const isExpendable = givesWay(victim) || chargedTaskOf(victim) === undefined;
     const suspects = world.pods
       .byIndex('unboundGuest', 'admitted')
@@ -52,13 +52,13 @@ export function createSchedulerVictimRecorder(tools: RecordTools): Controller {
         event.kind === 'modified' &&
         isSchedulersVictim(event.object) &&
         !isSchedulersVictim(event.previous)
-          ? see(event.object)
+          ? noteSighting(event.object)
           : [],
       ),
     ],
     async reconcile(key) {
       const { victim, suspects = [], untilMs = 0 } = sightings.get(key) ?? {};
-      // The preemptor is the suspect that is charged on the victim's node.
+      // The preemptor is the suspect that Mezzo now charges on the victim's node.
       const preemptor = suspects
         .flatMap((pod) => chargedTaskOf(world.pods.get(pod.metadata) ?? pod) ?? [])
         .find(({ agent }) => agent === victim?.spec.nodeName);

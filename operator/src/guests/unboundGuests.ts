@@ -60,7 +60,7 @@ export class UnboundGuests {
     });
   }
 
-  /** Carries out the `stepOf` each admitted Pod that has no node. */
+  /** Carries out the step that `stepOf` gives for each admitted Pod that has no node. */
   readonly freeRoom = async ({ unbound }: PodSetQueue): Promise<void> => {
     const { kube, recorder } = this.#options;
     const due = unbound.filter((pod) => this.stepOf(pod) !== undefined);
@@ -73,8 +73,8 @@ export class UnboundGuests {
       if (kind === 'keep' || kind === undefined) return;
       // Node autoscalers ignore a nominated Pod, so Mezzo withdraws its nomination. If the Pod names
       // another node, kube-scheduler has nominated it, and that stays.
-      const isOurs = pod.status?.nominatedNodeName === chosen;
-      const current = isOurs ? await nominate(kube, pod, undefined) : pod;
+      const isOurNomination = pod.status?.nominatedNodeName === chosen;
+      const current = isOurNomination ? await nominate(kube, pod, undefined) : pod;
       const annotations = {
         [ANNOTATION.agent]: kind === 'leaveNode' ? NO_AGENT : null,
         [ANNOTATION.reserved]: null,
@@ -100,7 +100,7 @@ export class UnboundGuests {
     await tryEach(due, (pod) => kube.bind(keyOf(pod), taskViewOf(pod).agent, { uid: uidOf(pod) }));
   };
 
-  /** Admits the Pods of other schedulers without an agent, as far as their role's limits allow. */
+  /** Admits the Pods of other schedulers within their role's limits. They get no node from Mezzo. */
   readonly admitForOtherSchedulers = (queue: PodSetQueue): Promise<void> => {
     const { blocked, entries, unbound } = queue;
     const { launcher, clock, consumption } = this.#options;

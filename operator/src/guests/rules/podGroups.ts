@@ -23,7 +23,7 @@ export const needsPodGroup = (pod: Pod): boolean =>
   !hasOtherScheduler(pod) &&
   (isInGang(pod) || (admittedAsOf(pod) !== undefined && !hasNode(pod)));
 
-/** kube-scheduler would not bind such a Pod either, so it needs no room yet. */
+/** A gated Pod whose PodGroup is missing needs no room yet: kube-scheduler would not bind it. */
 export function missingGroupFault(pod: Pod, reading: OwnerReading | undefined): Guest['fault'] {
   if (reading?.group?.kind !== 'missing' || !hasAdmissionGate(pod)) return undefined;
   const message = `PodGroup ${podGroupOf(pod)} does not exist; create it, or correct schedulingGroup in the Pod's template`;

@@ -10,7 +10,7 @@ import type { GuestPod } from '../rules/members.ts';
 import { needsOf } from '../rules/needs.ts';
 import { type Candidate, type Ground, Grounds } from './decideGround.ts';
 
-/** How long a Pod waits first. A new node may get its labels and devices a little late. */
+/** The wait for each of `GROUNDS`. A new node may get its labels and devices a little late. */
 export const PATIENCE_MS = {
   lowerPods: 0,
   uncounted: 10_000,
@@ -63,7 +63,7 @@ export function* decideGuestsToAdmit(facts: Facts): Generator<GuestToAdmit> {
   const unplacedNeedsOf = ({ guest }: GuestPod) =>
     entryOf(unplacedNeedsByRole, guest.role, () => []);
   for (const pod of unplaced) unplacedNeedsOf(pod).push(needKeyOf(pod));
-  // One unplaced Pod is enough to show an autoscaler what the role needs.
+  // One unplaced Pod for each need is enough to show that need to an autoscaler.
   const roleMayAdd = (pod: GuestPod): boolean =>
     unplacedNeedsOf(pod).length < MAX_UNPLACED && !unplacedNeedsOf(pod).includes(needKeyOf(pod));
   const dueGround = ({ pod, task }: Candidate): Ground | undefined => {
@@ -88,6 +88,7 @@ export function* decideGuestsToAdmit(facts: Facts): Generator<GuestToAdmit> {
     yield { pod: head.pod, admitted, ground };
     count += 1;
     unplacedNeedsOf(head.pod).push(needKeyOf(head.pod));
+    // The following decisions count this Pod on its likely node, and in its role's share.
     if (ground.site) grounds.assume(head, ground.site);
     order().charge(head.task.group.role, head.task.group.resources);
     if (rest.length > 0) lines.unshift(rest);

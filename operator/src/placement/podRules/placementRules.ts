@@ -10,10 +10,7 @@ import { Spreading } from './spreading.ts';
 
 const OS = 'kubernetes.io/os';
 
-/**
- * Returns why the node cannot run the Pod because of its taints, labels or operating system.
- * Returns undefined if it can. Other Pods play no part in this check.
- */
+/** Returns why the node's taints, labels or operating system exclude the Pod, if they do. */
 export function nodeFaultFor(placement: PodPlacement, node: SeenNode): Veto | undefined {
   const taint = untolerated(placement.tolerations, node.taints);
   if (taint !== undefined) return { code: 'NodeTainted', detail: taintText(taint) };
@@ -75,7 +72,6 @@ export class PlacementRules {
     this.#affinity?.change(pod, by);
   }
 
-  /** Returns why the node's taints, labels or operating system exclude the Pod, if they do. */
   nodeFault(name: string): Veto | undefined {
     const node = this.#node(name);
     return node === undefined ? undefined : nodeFaultFor(this.#placement, node);
@@ -89,6 +85,7 @@ export class PlacementRules {
 
   /** Returns why other Pods keep the Pod off the node, or undefined if they do not. */
   podFault(name: string): Veto | undefined {
+    // A Pod with more required terms than Mezzo reads gets no node.
     const { overfullField } = this.#placement;
     if (overfullField !== undefined) return { code: 'TooManyTerms', detail: overfullField };
     if ((this.#ports ?? this.#spreading ?? this.#affinity) === undefined) return undefined;
@@ -99,10 +96,7 @@ export class PlacementRules {
     );
   }
 
-  /**
-   * True if the other Pod can keep this Pod off a node, through a host port, a spread constraint or
-   * anti-affinity.
-   */
+  /** True if the other Pod can keep this one off a node, by host port, spread or anti-affinity. */
   conflictsWith(pod: SeenPod): boolean {
     return [this.#ports, this.#spreading, this.#affinity].some(
       (rule) => rule?.conflictsWith(pod) === true,

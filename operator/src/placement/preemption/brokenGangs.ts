@@ -10,8 +10,7 @@ import { MAX_VICTIMS } from './searchVictims.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
 
 /**
- * Returns the remaining members of a victim's gang if the gang has fallen below its minimum. These
- * members will be stopped too.
+ * Returns the remaining members of a victim's gang if the gang has fallen below its minimum.
  * Assumes: the victim is already removed from the forecast.
  */
 function strandedBy({ forecast, order }: PreemptionState, victim: TaskView): readonly TaskView[] {
@@ -46,7 +45,6 @@ export function withBrokenGangs(
  * a member can cause an obstacle in two ways:
  * - It is an *anchor*: the waiting task or a planned task needs it for an affinity or spread rule.
  * - It runs on a cordoned or tainted agent. Its role's guarantee then needs free room on other agents.
- *
  * The call leaves the forecast unchanged.
  */
 export function obstacleAfterGangs(
@@ -58,6 +56,7 @@ export function obstacleAfterGangs(
   const first = obstacleOn(forecast, group, agent);
   if (first !== undefined) return first;
   const anchors = forecast.anchors?.mayExistFor(group) ? forecast.anchors : undefined;
+  // Says for each agent how its free room counts for guarantees: first if it is `untainted`.
   const backings = forecast.quota?.backings;
   if (anchors === undefined && backings === undefined) return undefined;
   const stranded = forecast

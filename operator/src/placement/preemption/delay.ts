@@ -26,28 +26,30 @@ export interface Delay {
 }
 
 /**
- * Returns what a task must wait for. `hasQuota` can overrule the finding that it must wait for quota.
+ * Returns what a task must wait for, and leaves the forecast as it was. `isDoubleCount` says if
+ * a lack of quota only comes from charging room both to a leaving task and to its next holder.
  * Assumes: in the forecast, the task fits on the agent.
  */
 export function delayOn(
   forecast: Forecast,
   group: TaskGroup,
   agent: AllocatorAgent,
-  hasQuota = () => false,
+  isDoubleCount = () => false,
 ): Delay {
   const leaving = forecast.leavingFrom(agent.id);
   // Put the leaving tasks back for a moment, to see whether the task fits beside them.
   for (const task of leaving) forecast.toggle(task);
-  // Resources come first: they usually decide, and the other checks must read all earlier holds.
+  // Resources come first: they usually decide, and `obstacleOn` must read all holds placed so far.
   const awaitsRoom =
     leaving.length > 0 &&
     (!fits(group.resources, forecast.hostFor(agent, group).resources) ||
       obstacleOn(forecast, group, agent) !== undefined);
-  // The offers are judged as of the task's start: after the leaving tasks if it waits, else beside them.
+  // Each `undo` takes one leaving task out again. The offers are judged as of the task's start: so
+  // without the leaving tasks if it waits for them, and otherwise beside them.
   if (awaitsRoom) for (const _task of leaving) forecast.undo();
   const rescind = offersInTheWay(forecast, group, agent);
   if (!awaitsRoom) for (const _task of leaving) forecast.undo();
-  const awaitsQuota = forecast.awaitsQuota(agent, group) && !hasQuota();
+  const awaitsQuota = forecast.awaitsQuota(agent, group) && !isDoubleCount();
   return { rescind, awaitsTasks: awaitsRoom || awaitsQuota, awaitsQuota };
 }
 
@@ -107,6 +109,7 @@ function offersUnderQuota(
     withOffers = withTask(withOffers, sum, 1);
   }
   const veto = quotaVeto(withOffers, requestOn(forecast.hostFor(agent, group), group));
+  // Offers do not count against the limit of the task's tier, so rescinding them would not help.
   if (veto === undefined || veto.code === 'TierLimit') return [];
 
   // Rescind offers under that quota until they add up to the task's need of the scarce resource.

@@ -25,7 +25,8 @@ const UNBOUNDED = { maxVictims: Number.POSITIVE_INFINITY, maxVisits: Number.POSI
 
 /**
  * Finds victims for the members of a gang. Room for only some members is useless, so the search
- * ignores the usual limits on victims and on work (`maxVictims`, `maxVisits`).
+ * ignores the usual limits on victims and on work (`maxVictims`, `maxVisits`). Each *draft* stays
+ * in the forecast, with its member placed and its victims removed, until `undraft` reverts it.
  *
  * There are two methods:
  * 1. Compare the agents anew for each member (`draftRoom`).
@@ -100,7 +101,7 @@ function fillAgentsInOrder(
       if (obstacles.skipReasonFor(agent)) continue;
       const rest = { ...wanted, ...UNBOUNDED, tasks, isLastResort };
       const part = draftRoom(state, candidates.group, rest, [agent]);
-      // New victims may have removed the obstacles that were counted so far.
+      // `obstacles` skips agents that would fail as earlier ones did. New victims outdate that.
       if (part.drafts.length > 0) obstacles = new SharedObstacles(candidates);
       else if (part.deadEnd) obstacles.note(part.deadEnd, agent);
       tasks -= part.drafts.length;

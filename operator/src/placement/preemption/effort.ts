@@ -5,7 +5,7 @@ const EFFORT_PER_TASK = 5_000;
 
 /**
  * The work that one decision may spend on comparing sets of victims, on all agents and in all
- * attempts together. Without it, the search builds only one set per agent (`chooseGreedily`).
+ * attempts together. Once it is spent, the search builds only one set per agent (`chooseGreedily`).
  */
 export class Effort {
   left = MAX_EFFORT;

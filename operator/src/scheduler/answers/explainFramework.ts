@@ -46,7 +46,7 @@ interface Subject extends Sources {
   readonly demand: FrameworkDemand;
 }
 
-/** Maximum number of lines that one answer explains. Each explanation may evaluate every agent. */
+/** One answer explains at most so many *lines* of equal tasks. Each may evaluate every agent. */
 const MAX_EXPLAINED = 5;
 
 /** Explains, by role, why a framework gets no offers and why its tasks wait; undefined if it is not connected. */
@@ -89,7 +89,7 @@ export function explainFramework(
   });
 }
 
-/** Returns one assumed line per role, preferably one with held room. */
+/** Returns one line per role of tasks that no REQUEST lists, preferably one with held room. */
 function assumedLines({ demand: { lines, held } }: Subject): ReadonlyMap<RolePath, WaitingLine> {
   const served = new Set(held.list().map(({ instance }) => instance));
   const assumed = lines.filter(({ group }) => group.offer?.isAssumed);

@@ -110,12 +110,12 @@ export class BlockingPods implements Controller, HandOver {
   readonly #strays: ExpiringCache<Pod>;
   /** The placed guests that have met a blocking Pod on their node. */
   readonly #metBlockingPod = new WeakSet<Pod>();
-  /** The blocking Pods that only wait for a handover, as of the last finished `#applyPlan`. */
+  /** The blocking Pods that only wait for a handover, by `holdKey`, as of the last `#applyPlan`. */
   #awaited: BlockingPodPlan['awaited'] = new Map();
-  #running: Promise<unknown> = Promise.resolve();
-  /** The queued run of `#applyPlan`. All calls of `#sync` share this run until it begins. */
-  #next: Promise<void> | undefined;
-  /** After the API server refuses a blocking Pod, none is created before this monotonic time. */
+  #latestRun: Promise<unknown> = Promise.resolve();
+  /** All calls of `#sync` share this run of `#applyPlan` until it begins. */
+  #queuedRun: Promise<void> | undefined;
+  /** The monotonic time at which `AFTER_REFUSAL_MS` ends. */
   #retryAtMs = 0;
 
   constructor(options: Options) {
@@ -180,15 +180,15 @@ export class BlockingPods implements Controller, HandOver {
     wait.abort();
   };
 
-  /** Creates and deletes blocking Pods so that they match the current holds. */
+  /** Queues a run of `#applyPlan`, which makes the blocking Pods match the current holds. */
   #sync(): Promise<void> {
-    if (this.#next !== undefined) return this.#next;
-    const next = this.#running.then(() => {
-      this.#next = undefined;
+    if (this.#queuedRun !== undefined) return this.#queuedRun;
+    const next = this.#latestRun.then(() => {
+      this.#queuedRun = undefined;
       return this.#applyPlan();
     });
-    this.#next = next;
-    this.#running = next.catch(logIfBug(this.#options.log));
+    this.#queuedRun = next;
+    this.#latestRun = next.catch(logIfBug(this.#options.log));
     return next;
   }
 
@@ -199,14 +199,13 @@ export class BlockingPods implements Controller, HandOver {
    * kube-scheduler can count the room of another hold twice: once for the blocking Pod, and once
    * for the hold's victims or its new Pod. The node then looks too full, and kube-scheduler would
    * remove the nomination of `pod`. So the Pod waits while the node looks full. If all blocking
-   * Pods there only wait for a handover too, the node has really lost room, and the wait is
-   * limited.
+   * Pods there only wait for a handover too, the room is really lost, and the wait is limited.
    */
   async awaitHandover(pod: Pod): Promise<void> {
     const { world, clock, signal } = this.#options;
     if (hasNode(pod) || this.isIdle) return;
     // The current run of `#applyPlan` may still be creating the Pod's blocking Pod.
-    await this.#running;
+    await this.#latestRun;
     const task = taskViewOf(pod);
     const pause = (ms: number) => sleep(clock, ms, signal).catch(() => undefined);
     const hasBlockingPods = () => world.pods.byIndex(BLOCKING_PODS, task.agent).length > 0;
@@ -222,7 +221,7 @@ export class BlockingPods implements Controller, HandOver {
       const hasTurn = !this.#isHandoverRunning(task.agent);
       if (hasTurn) {
         if (this.mustYield(pod)) return;
-        stalledMs = this.#areAllAwaited(task.agent) ? stalledMs + POLL_MS : 0;
+        stalledMs = this.#allAwaitHandover(task.agent) ? stalledMs + POLL_MS : 0;
         const mayTakeOver = !this.#looksFull(task) || stalledMs > MAX_HANDOVER_MS;
         if (mayTakeOver) break;
       }
@@ -275,7 +274,7 @@ export class BlockingPods implements Controller, HandOver {
     );
   }
 
-  #areAllAwaited(agent: string): boolean {
+  #allAwaitHandover(agent: string): boolean {
     const here = this.#options.world.pods.byIndex(BLOCKING_PODS, agent);
     const awaited = [...this.#awaited.values()];
     return here.every(({ metadata }) => awaited.some((pod) => pod.metadata.uid === metadata.uid));
@@ -333,6 +332,7 @@ export class BlockingPods implements Controller, HandOver {
 
   #gather(): BlockingPodFacts {
     const { world, holds, allocation, coming } = this.#options;
+    // A hold is unspent until its instance runs.
     const requests = allocation.unspent(holds.allRequests());
     const rivals = requests.length === 0 ? [] : this.#rivals();
     return {
@@ -381,7 +381,7 @@ export class BlockingPods implements Controller, HandOver {
     return name?.startsWith('system-') ? undefined : name;
   }
 
-  /** Returns the Pods that kube-scheduler might put into held room. */
+  /** The Pods that kube-scheduler might put into held room: unschedulable ones and strays. */
   #rivals(): readonly Pod[] {
     const refused = this.#options.world.pods.byIndex(UNSCHEDULABLE, UNSCHEDULABLE);
     return this.#strays.size === 0 ? refused : [...this.#strays.values(), ...refused];

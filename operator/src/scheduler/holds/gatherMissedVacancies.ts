@@ -32,8 +32,7 @@ const isOfService = (pod: Pod): boolean =>
 
 /**
  * A new leader calls this function. Returns the guests that probably ended since `awayFromMs`,
- * while no operator ran, so that their room can be held for the gated Pods that
- * replace them. `decideMissedVacancies` makes the guess.
+ * while no operator ran, so that their room can be held for the gated Pods that replace them.
  */
 export function gatherMissedVacancies(sources: Sources, awayFromMs: number): readonly OldGuest[] {
   const byOwner = Map.groupBy(gatedWithoutRoom(sources), (pod) => ownerKeyOfPod(pod) ?? '');
@@ -48,7 +47,7 @@ export function gatherMissedVacancies(sources: Sources, awayFromMs: number): rea
   return decideMissedVacancies(services, free, awayFromMs).map((task) => {
     const { guest, metadata } = task.pod;
     const jobKey = podSetOf(task.pod);
-    // The old Pod is gone, so copy the fields of its successor. Give the copy a uid of its own.
+    // `task` is a gated Pod on the guessed agent. The old Pod is gone, so a copy stands for it.
     const pod = { guest, metadata: { ...metadata, uid: `before-${metadata.uid}` } };
     const instance = guest?.instance ?? 0;
     return { ...task, pod, jobKey, jobUid: jobKey, instance, terminal: true, terminalAtMs: 0 };
@@ -70,6 +69,7 @@ function serviceFacts({ world, successors }: Sources, owner: string, waiting: re
   const placed = world.pods
     .byIndex('guestOwner', owner)
     .filter((pod) => pod.spec.nodeName && isReplica(pod));
+  // A Pod that has started in a vacancy has an instance number from `FIRST_SUCCESSOR` on.
   const inVacancies = placed.filter(({ guest }) => (guest?.instance ?? 0) >= FIRST_SUCCESSOR);
   const { metadata, guest } = waiting[0] as Pod;
   const { status } = world.podSets.get({ ...metadata, name: guest?.set ?? '' }) ?? {};

@@ -67,7 +67,7 @@ interface RoundFacts {
   /** Collects the steps, and evicts for all of them together. */
   readonly round: StepRound;
   readonly inherited: ReadonlySet<string>;
-  /** The keys of the victims that must end before the others are evicted. */
+  /** Victims whose loss takes a role below its guarantee. They end before others are evicted. */
   readonly firstVictims: ReadonlySet<string>;
   /** The preemptions that wait while a framework is warned of the loss of its tasks. */
   readonly warned: readonly Preemption[];
@@ -90,7 +90,6 @@ function gatherFirstVictims(
   return new Set([...first].map((task) => task.key));
 }
 
-/** Decides the next step of one record, and adds it to the round. */
 async function addStep(tools: Tools, facts: RoundFacts, record: Preemption): Promise<void> {
   const { world, workloads, clock } = tools;
   const { workload, round, inherited, firstVictims, warned } = facts;
@@ -99,6 +98,7 @@ async function addStep(tools: Tools, facts: RoundFacts, record: Preemption): Pro
     .get(workload.key)
     ?.records.preemptions.find(({ id }) => id === record.id);
   if (stored === undefined || !isOpen(stored)) return;
+  // For a framework: what has become of the offer of the held room.
   const offer = workload.framework?.outcomeOf(record.instance);
   if (offer?.kind === 'launching') return;
   const placedOn = offer?.kind === 'placed' ? offer.agent : agentOf(world, workload, record);
@@ -145,6 +145,7 @@ function instanceFacts(
   const whyHoldEnded = holds.whyEnded(recordKey(workload, record));
   if (old === undefined) return { placedOn, isNeeded, hasHoldEnded, whyHoldEnded, isUnused };
   const isOldStopping = isLeaving(old);
+  // Until a new leader has computed the pending tasks, the update counts as still asking.
   const isAsked = workload.isPendingKnown === false || successorIn(workload, record) !== undefined;
   const isWithdrawn = !isOldStopping && !isAsked;
   if (isWithdrawn && fillsHeldRoom(old, record)) return { placedOn: old.agent, isNeeded };

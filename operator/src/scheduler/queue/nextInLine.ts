@@ -125,8 +125,8 @@ export class NextInLine {
   }
 
   /**
-   * Notes that a task has ended. A gang may free other agents a moment before it frees the agents of
-   * the accumulating workload, so its first end counts as a changeover for `GANG_END_MS`.
+   * A gang may free other agents a moment before it frees the agents of the accumulating workload.
+   * So the end of its first task counts as a changeover for `GANG_END_MS`.
    */
   #noteEnd(jobUid: string | undefined): void {
     for (const { gangs, gangEndsMs } of this.#entries.values())
@@ -161,7 +161,7 @@ export class NextInLine {
 
     const byAge = (own.createdAtMs ?? 0) - (workloads.get(nextKey)?.createdAtMs ?? next.sinceMs);
     const comesFirst = (byUser(group, next.group) || byAge) < 0;
-    // A running service or gang must be able to replace its tasks.
+    // A running service (which has no `deadlineMs`) or gang must be able to replace its tasks.
     const isServiceOrGang = own.deadlineMs === undefined || own.gang !== undefined;
     if (comesFirst || (isServiceOrGang && isRunning(own.uid))) return false;
 

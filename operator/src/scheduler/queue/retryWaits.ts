@@ -50,7 +50,7 @@ interface Options extends Pick<SchedulerTools, 'world' | 'workloads' | 'clock'> 
   readonly holdsOf: (key: string) => readonly Hold[];
 }
 
-/** A workload with a pending retry. It is decided again at `dueMs`, or if a `watched` agent changes. */
+/** A workload with a pending retry. It is reviewed at `dueMs`, or if a `watched` agent changes. */
 interface Entry {
   readonly pending: readonly Demand[];
   /** By the name of the Pod. */
@@ -59,7 +59,7 @@ interface Entry {
   dueMs: number;
 }
 
-/** A new leader continues the waits from the failed Pods that still exist, and from the stored causes. */
+/** A new leader continues the waits from the remaining failed Pods and the stored causes. */
 export class RetryWaits {
   readonly #options: Options;
   readonly #entries = new Map<string, Entry>();
@@ -110,6 +110,7 @@ export class RetryWaits {
   #refresh(key: string, pending: readonly Demand[]): Entry['waits'] {
     const { world, workloads, clock, allocation } = this.#options;
     const formerWaits = this.#entries.get(key)?.waits;
+    // Without waits in memory, as after a change of leader, the workload's status tells.
     const hadPassedRoom = (pod: string): boolean =>
       formerWaits?.size
         ? formerWaits.get(pod)?.state === 'passedRoom'
@@ -174,7 +175,7 @@ function waitEndMs({ task, isLastTry }: Demand, failures: readonly RetriedFailur
   const own = failures.findLast(({ instance }) => instance === task.instance);
   // In an Indexed Job, a Pod of another index may have taken the number of the failed Pod.
   const failure = own ?? failures.findLast(({ atMs }) => isLastTry && atMs <= task.sinceMs);
-  if (failure === undefined || !mayWait(task)) return 0;
+  if (failure === undefined || !mayAvoidAgents(task)) return 0;
   const sinceMs = Math.max(failure.atMs, task.sinceMs);
   return Math.min(failure.untilMs, sinceMs + (isLastTry ? MEMORY_MS : SPARE_WAIT_MS));
 }
@@ -217,7 +218,7 @@ function lackOn(
 }
 
 /** A gang has rules of its own for failures, and `perAgent` leaves a task no choice. */
-const mayWait = ({ group }: Demand['task']): boolean =>
+const mayAvoidAgents = ({ group }: Demand['task']): boolean =>
   group.gang === undefined && !group.constraints.some(({ perAgent }) => perAgent);
 
 const ONLY_FREE_ROOM = {
@@ -225,13 +226,13 @@ const ONLY_FREE_ROOM = {
   neverPreempts: 'a retry evicts nothing in order to avoid a node',
 } as const;
 
-const narrowed = memoize((_group: TaskGroup) => new Map<string, TaskGroup>());
+const groupsByWait = memoize((_group: TaskGroup) => new Map<string, TaskGroup>());
 
 /** Adds the constraint of a wait. Retries with equal waits share one group object. */
 export function withRetryWait(group: TaskGroup, wait: RetryWait | undefined): TaskGroup {
   if (wait === undefined) return group;
   const rule = { attribute: 'hostname', operator: 'NotIn', isRetryWait: true } as const;
-  return entryOf(narrowed(group), `${wait.state} ${wait.avoided.join()}`, () => ({
+  return entryOf(groupsByWait(group), `${wait.state} ${wait.avoided.join()}`, () => ({
     ...group,
     ...(wait.state !== 'noRoom' && ONLY_FREE_ROOM),
     constraints: [...group.constraints, { ...rule, values: wait.avoided }],

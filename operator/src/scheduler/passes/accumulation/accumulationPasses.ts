@@ -45,11 +45,10 @@ const RETRY_MS = 5_000;
 /** The same if the cluster seems unchanged. `VersionWatch` misses some changes, such as a job's new time limit. */
 const REST_RETRY_MS = 300_000;
 
-/** A write to the status of an accumulating workload. */
 interface Change {
   readonly workload: Workload;
   readonly records: Partial<PreemptionRecords>;
-  /** The gang members whose preemptions must be abandoned, because the gang no longer lies together. */
+  /** Members whose preemptions are abandoned, as their gang's places left its pool or domain. */
   readonly scattered: JudgedAccumulation['superseded'];
 }
 
@@ -85,7 +84,7 @@ type Search = PlacesRequest &
 export class AccumulationPasses {
   readonly #tools: PlanTools & { readonly bursts: Bursts };
   /** When each waiting workload last searched for agents, and the cluster version at that time. */
-  #searches = new Map<string, { readonly version: number; readonly atMs: number }>();
+  #lastSearches = new Map<string, { readonly version: number; readonly atMs: number }>();
   readonly #avoided = new Map<string, { agents: ReadonlySet<AgentId>; untilMs: number }>();
   /** The cluster version and the number of waiting groups when `NextInLine` was last updated. */
   #lastLineUp = '';
@@ -97,7 +96,7 @@ export class AccumulationPasses {
 
   /**
    * Updates `status.gathering` of each workload that accumulates room. Returns false if it called
-   * the API server.
+   * the API server, so that the next pass must check again.
    * Errors: the first failed write, after all other writes were tried.
    */
   async review(pass: Pass): Promise<boolean> {
@@ -130,6 +129,7 @@ export class AccumulationPasses {
     const { scheduler, recorder, openPlans } = this.#tools;
     const { workload, record, places } = accumulation;
     const { nowMs } = outlook;
+    // Wait while a plan of the workload is being stored, or a new leader has yet to reconcile it.
     if (openPlans.has(workload.key)) return undefined;
     if (workload.isPendingKnown === false && nowMs < parseTime(record.until)) return undefined;
     // The accumulation ends if the API server would refuse the Pods.
@@ -200,7 +200,7 @@ export class AccumulationPasses {
     const { nextInLine } = this.#tools.scheduler;
     const lineups = nextInLine.due();
     // The first workload of each lineup searches at once, however recently it has searched.
-    for (const { waiting } of lineups) this.#searches.delete(waiting[0]?.group.jobKey ?? '');
+    for (const { waiting } of lineups) this.#lastSearches.delete(waiting[0]?.group.jobKey ?? '');
     // The accumulating workload may have started during this pass.
     if (lineups.length > 0) pass.refresh();
     const unreached = await this.#search(pass, version);
@@ -216,10 +216,7 @@ export class AccumulationPasses {
     this.#lastLineUp = seen;
   }
 
-  /**
-   * Searches for agents for one waiting task group after another. Begins to accumulate room for the
-   * first group that finds suitable agents, and then returns the groups that it did not reach.
-   */
+  /** Accumulates room for the first due group that finds agents. Returns the groups not reached. */
   async #search(pass: Pass, version: number): Promise<readonly Contender[]> {
     const { obstacles, index } = this.#tools;
     if (pass.isSliceOver) await pass.yield();
@@ -244,7 +241,7 @@ export class AccumulationPasses {
       const { group } = next.tasks[0];
       if (pass.visits >= maxVisits) return ordered.slice(at);
       if (pass.isSliceOver) await pass.yield();
-      this.#searches.set(group.jobKey, { version, atMs: nowMs });
+      this.#lastSearches.set(group.jobKey, { version, atMs: nowMs });
       if (obstacles.whyHopeless(group, 'accumulation', fixed) !== undefined) continue;
       const searches = this.#searchesFor(pass.state(), next, { queues, ...outlook });
       if (searches.length > 0 && (await this.#tryToAccumulate(pass, next, searches)))
@@ -311,7 +308,7 @@ export class AccumulationPasses {
     const counted = narrowed.map((search) => ({
       ...search,
       waiting,
-      tasks: this.#count(waiting, search.pool),
+      tasks: this.#instancesToAccumulate(waiting, search.pool),
     }));
     const state = pass.state();
     const choices = counted.flatMap((search) => {
@@ -323,12 +320,13 @@ export class AccumulationPasses {
       (left, right) =>
         displacesAny(left) - displacesAny(right) || compareTimes(left.freeAtMs, right.freeAtMs),
     );
+    // The forecast need no longer keep its cached fit checks for the group up to date.
     state.forecast.forget(group);
     if (best !== undefined) await pass.call(this.#save(state, waiting, best));
     return best !== undefined;
   }
 
-  /** Returns the groups that should search for agents now. Drops the `#searches` that are no longer needed. */
+  /** Returns the groups that should search for agents now, and drops unneeded `#lastSearches`. */
   #due(contenders: readonly Contender[], version: number): Contender[] {
     const { clock, workloads, holds, shares, scheduler } = this.#tools;
     const nowMs = clock.nowMs();
@@ -338,8 +336,8 @@ export class AccumulationPasses {
       ...workloads.accumulating().map(({ key }) => key),
       ...holds.requests().map(({ jobKey }) => jobKey),
     ]);
-    const formerSearches = this.#searches;
-    this.#searches = new Map();
+    const formerSearches = this.#lastSearches;
+    this.#lastSearches = new Map();
     const isRunnable = (tasks: Contender['tasks']) =>
       shares.runnable(tasks[0].group, tasks.length) > 0;
     const unserved = contenders.filter(
@@ -352,18 +350,19 @@ export class AccumulationPasses {
       // Until the frameworks have told a new leader their demand, the shares of others seem too large.
       if (group.tier === 'preemptible' && awaitsDemand) continue;
       const last = formerSearches.get(group.jobKey);
-      if (last !== undefined) this.#searches.set(group.jobKey, last);
+      if (last !== undefined) this.#lastSearches.set(group.jobKey, last);
       const retryMs = last?.version === version ? REST_RETRY_MS : RETRY_MS;
       const hasRested = last === undefined || Math.abs(nowMs - last.atMs) >= retryMs;
       if (hasRested && isRunnable(contender.tasks)) due.push(contender);
     }
+    // Add the groups of users with a lower share, which the due groups would overtake.
     return withPassedUsers(due, unserved, scheduler.userShares()).filter(({ tasks }) =>
       isRunnable(tasks),
     );
   }
 
-  /** Returns how many instances to accumulate for: as many as the role's entitlement has left, at least one. */
-  #count(tasks: Contender['tasks'], pool: Scope): number {
+  /** Returns as many instances as the role's entitlement has left, but at least one. */
+  #instancesToAccumulate(tasks: Contender['tasks'], pool: Scope): number {
     if (tasks.length === 1) return 1;
     const { role, resources } = tasks[0].group;
     const books = this.#tools.shares.now();
@@ -407,8 +406,7 @@ export class AccumulationPasses {
 }
 
 /**
- * Whether a job should accumulate room, although accumulated room stays idle. A job is *starving*
- * if smaller tasks start ahead of it. `freeAtMs` is the time at which enough room will be free.
+ * Whether a job should accumulate room, which stays idle until enough is free at `freeAtMs`.
  * - If that time is unknown, only a starving job accumulates.
  * - If that time is known, any job accumulates, and its status can then show a start time.
  * - Exception: a job that also waits for quota must be starving and get room within `PROGRESS_MS`.

@@ -1,7 +1,10 @@
 /**
  * Advances the moves that make room for a waiting workload, the *waiter*. The waiter's status stores
  * them in preemption records. In the phase `Intended` the new room is held and prepared, and in the
- * phase `Evicting` the old task is stopped. `maySafelyStop` shows the three orders of these steps.
+ * phase `Evicting` the old task is stopped. A move has one of three orders:
+ * - `StartFirst`: the old task stops once its replacement is ready.
+ * - `OneByOne`: it stops before it is replaced, but only while its owner's other Pods are ready.
+ * - `StopFirst`: it stops before it is replaced.
  */
 
 import { parseTime } from '../../../../../common/model/timestamps.ts';
@@ -71,7 +74,6 @@ export async function reviewMoves(tools: PlanTools, pass: Pass, waiter: Workload
   }
 }
 
-/** Returns why the move must be abandoned, or undefined if it can go on. */
 function whyFailed(tools: PlanTools, record: Preemption, move: TaskMove): Failure | undefined {
   const { world, workloads, scheduler, clock } = tools;
   const old = oldTaskOf(world, move);
@@ -162,8 +164,7 @@ async function announce(
 
 /**
  * Advances the records to Evicting, if the tasks may stop and the waiting ones would then start.
- * Returns a failure if a dry run is refused. Otherwise it has either advanced them, or a later pass
- * tries again.
+ * Returns a failure if a dry run is refused. If they only have to wait, a later pass tries again.
  */
 async function maybeBeginEvicting(
   tools: PlanTools,
