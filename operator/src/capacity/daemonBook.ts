@@ -69,7 +69,7 @@ export class DaemonBook {
     const { pods, nodes } = this.#sources;
     const { object: pod } = event;
     const name = agentOfPod(pod);
-    // `hasQuota` is set while quota is promised to a gated Pod of a DaemonSet.
+    // `hasQuota` marks a gated Pod of a DaemonSet whose quota is promised. It may await its node.
     if (pod.hasQuota !== undefined) pods.revise(keyOf(pod), this.withAwaitedNode);
     if (name === undefined) return;
     if (hasNode(pod)) this.#reviseAwaitedNodes(name);
@@ -114,7 +114,7 @@ export class DaemonBook {
   #canRun(pod: Pod, name: string): boolean {
     const node = this.#sources.nodes.get({ name });
     if (node === undefined || !tolerates(pod.spec.tolerations ?? [], taintsOf(node))) return false;
-    const staying = this.#boundTo(name).filter((other) => !isMovableTask(other));
+    const staying = this.#boundTo(name).filter((other) => !isOrdinaryTask(other));
     const room = subtract(
       resourcesFromKube(node.status?.allocatable),
       sumOf(staying.map(podRequests)),
@@ -169,7 +169,7 @@ export class DaemonBook {
     const { nodes, clock } = this.#sources;
     const { name } = event.object.metadata;
     if (event.kind !== 'modified' || this.#opening.has(name)) return;
-    if (!hasLostTaint(event.previous, event.object) || this.#boundTo(name).some(isMovableTask))
+    if (!hasLostTaint(event.previous, event.object) || this.#boundTo(name).some(isOrdinaryTask))
       return;
     this.#opening.add(name);
     nodes.revise({ name }, this.withDaemons);
@@ -180,7 +180,7 @@ export class DaemonBook {
   }
 }
 
-const isMovableTask = (pod: Pod): boolean =>
+const isOrdinaryTask = (pod: Pod): boolean =>
   chargedTaskOf(pod) !== undefined && daemonSetOf(pod) === undefined;
 
 const isEnd = (event: CacheEvent<Pod>): boolean =>

@@ -85,5 +85,4 @@ const sumsOf = memoizePair(
   (pods: World['pods'], nodes: World['nodes']) => new PoolSums({ pods, nodes }),
 );
 
-/** Returns the one set of sums of these caches. */
 export const poolSumsOf = ({ pods, nodes }: Sources): PoolSums => sumsOf(pods, nodes);

@@ -1,5 +1,5 @@
-// After the loss of a zone the quota ledger has thousands of promises, and each waiting task is checked
-// against them. This file adds up similar entries once for each ledger, so that a check reads only a few.
+// A *promise* is quota that is set aside for a waiting task. After the loss of a zone there are
+// thousands, and each waiting task is checked against them. So similar ones are added up once.
 
 import { memoize } from '../../../common/model/memo.ts';
 import { subtract, sumOf } from '../../../common/model/resources.ts';

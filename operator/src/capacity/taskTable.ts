@@ -111,7 +111,6 @@ export class TaskTable {
   }
 }
 
-/** Returns the one table of a Pod cache. */
 export const taskTableOf = memoize((pods: Pick<CacheReader<Pod>, 'track'>) => new TaskTable(pods));
 
 /** Recounts the sums from the cached Pods. Returns the differences, and repairs the table. */

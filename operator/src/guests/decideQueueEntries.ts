@@ -23,11 +23,10 @@ export interface QueueEntryFacts {
   readonly former: ReadonlyMap<string, QueueEntry>;
   /** The numbers for which stored records hold room, each with its Pod's name if that is stored. */
   readonly promised: ReadonlyMap<number, string | undefined>;
-  /** Those of these numbers whose room is only being accumulated. */
+  /** The `promised` numbers whose room is still being accumulated. */
   readonly partial?: readonly number[];
   /** The part of the gang, such as its workers, for which the room of each number is meant. */
   readonly parts: ReadonlyMap<number, string>;
-  /** Each vacancy has a number, and lists the Pods that may take it, its `takers`. */
   readonly vacancies: readonly OfferedVacancy[];
   /** The numbers of failed Pods. Whichever Pod takes one counts as that Pod's retry. */
   readonly failed?: readonly number[] | undefined;
@@ -62,7 +61,7 @@ export function decideQueueEntries(facts: QueueEntryFacts): NumberedQueue {
   const byName = new Map(Array.from(promised, ([instance, name]) => [name, instance]));
   const kept: QueueEntry[] = [];
   const added: QueueEntry[] = [];
-  // 1. Each Pod keeps the number that it had, if it can.
+  // 1. Each Pod keeps its former number if it can. If not, it has `NO_INSTANCE` until step 3.
   for (const pod of members.gated) {
     const { uid = '', name, creationTimestamp } = pod.metadata;
     const known = former.get(uid);
@@ -155,10 +154,10 @@ function unusedNumbers(
   waiting: readonly QueueEntry[],
 ): NumberedQueue['unused'] {
   const taken = new Set(waiting.map(({ instance }) => instance));
-  const promisedToNobody = [...promised.keys()].filter((instance) => !used.has(instance));
+  const promisedWithoutPod = [...promised.keys()].filter((instance) => !used.has(instance));
   // The vacancies of a gang's parts count even if `used`, because the old Pod may still have the number.
   const vacant = vacancies.flatMap(({ instance }) => (parts.has(instance) ? instance : []));
-  const withRoom = [...new Set([...promisedToNobody, ...vacant])]
+  const withRoom = [...new Set([...promisedWithoutPod, ...vacant])]
     .filter((instance) => !taken.has(instance))
     .sort((left, right) => left - right);
   const hasDeclaredParts = [...members.gated, ...members.staying].some(

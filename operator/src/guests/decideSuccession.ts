@@ -1,5 +1,6 @@
-// When a Deployment or another owner replaces its Pods, this file decides which vacancies stay,
-// which waiting Pods may take them, and how a rollout stands.
+// A *vacancy* is the room that Mezzo holds for the successor of a guest that has left. This file
+// decides which vacancies stay, which waiting Pods may take them, and how a rollout stands. An
+// owner's Pods are `gated` (waiting), `staying` (admitted) or `leaving` (terminating).
 
 import { NO_AGENT } from '../../../common/model/guest.ts';
 import { fits } from '../../../common/model/resources.ts';
@@ -41,7 +42,7 @@ const isPresent = (owner: SuccessionFacts['owner']): owner is Owner => typeof ow
 export interface SuccessionPlan extends Pick<Owner, 'current'> {
   /** The vacancies for which no successor will come. */
   readonly unneeded: readonly Vacancy[];
-  /** The vacancies that a rollout has left. */
+  /** The needed vacancies whose old Pod has left in a rollout. They are held for longer. */
   readonly ofRollout: readonly Vacancy[];
   /** The vacancies for the Pods of this PodSet. Some may have to move here from another PodSet. */
   readonly own: readonly OfferedVacancy[];
@@ -62,9 +63,7 @@ export interface Rollout {
   readonly missing: number;
   /** How many more Pods must run before the disruption budget lets an old one be evicted. */
   readonly lacking: number;
-  /**
-   * Set if the new Pods are larger than the old ones: the most live Pods that the rollout needs.
-   */
+  /** Set if the new Pods are larger than the old: the most live Pods that the rollout needs. */
   readonly growsTo?: number | undefined;
   readonly vacancies: readonly Vacancy[];
   /** Returns the live Pods of other revisions whose room a gated Pod may take. */
@@ -139,7 +138,8 @@ function neededVacancies({ owner, vacancies, ofOwner }: SuccessionFacts): readon
   const { succession, gangs } = ownerKindOf(vacancies[0]?.old.pod.guest?.owner);
   if (owner === undefined) return vacancies;
   if (owner === 'gone' || owner.metadata.deletionTimestamp !== undefined) return [];
-  // The cache may not show yet that an old Pod was evicted for its successor.
+  // Count the Pods that will keep their room. The cache may not show yet that an old Pod was
+  // evicted for its successor, and a Pod with `NO_AGENT` was admitted without room.
   const old = new Set(vacancies.map((vacancy) => vacancy.old.pod.metadata.uid));
   const staying = ofOwner.staying.filter(
     (pod) => !old.has(pod.metadata.uid) && agentOfPod(pod) !== NO_AGENT,
@@ -195,7 +195,6 @@ function isLeftByRollout({ old }: Vacancy, { owner, ofOwner }: SuccessionFacts):
   );
 }
 
-/** Returns the waiting Pods that may take a vacancy, the first choice first. */
 function takersOf(
   { old, instance, isUnusable, heir }: Vacancy,
   { owner, ofOwner: { gated } }: SuccessionFacts,
@@ -247,9 +246,8 @@ export function canShrink({ spec }: OwnerObject): boolean {
 }
 
 /**
- * True if a waiting new Pod is too large for the room of an old one. It is false while an old Pod
- * waits too. The Deployment then lacked room before its rollout, and must not gain it by rolling
- * out.
+ * True if a waiting new Pod is too large for an old one's room. False while an old Pod waits too:
+ * the Deployment then lacked room before its rollout, and must not gain it by rolling out.
  */
 function isGrowing({ gated, staying }: Members, { current, spec }: Owner): boolean {
   const isOld = (pod: GuestPod) => replicaSetOf(pod) !== current;
@@ -270,12 +268,12 @@ function rolloutOf(
   if (!canShrink(owner) && !owner.fallsBack) return undefined;
   const { replicas = 1 } = owner.spec ?? {};
   const { gated, staying, leaving } = ofOwner;
-  const placed = staying.length + vacancies.length;
+  const withRoom = staying.length + vacancies.length;
   const minHealthy = staying[0]?.budget?.desiredHealthy ?? 1;
   return {
     deployment: owner,
-    missing: Math.max(0, replicas - placed),
-    lacking: Math.max(0, minHealthy + 1 - placed),
+    missing: Math.max(0, replicas - withRoom),
+    lacking: Math.max(0, minHealthy + 1 - withRoom),
     growsTo: isGrowing(ofOwner, owner) ? replicas + 1 : undefined,
     vacancies,
     predecessorsOf: (pod) =>

@@ -14,7 +14,7 @@ export interface GateProbeOptions extends Pick<GuestTools, 'kube' | 'log'> {
   readonly onResult: (result: GateProbeResult) => void;
   /** The operator's own namespace, whose Pods are never gated. */
   readonly namespace: string;
-  /** It is never pulled, but the cluster's policies must allow it. */
+  /** The image of the test Pod. It is never pulled, but the cluster's policies must allow it. */
   readonly image: string;
 }
 
@@ -106,7 +106,7 @@ export class GateProbe {
   }
 }
 
-/** The Pod meets the level `restricted`, and a ResourceQuota that demands requests and limits. */
+/** The Pod passes Pod Security `restricted`, and a ResourceQuota that needs requests and limits. */
 function probePod(namespace: string, image: string): Pod {
   const nothing = { cpu: '0', memory: '0' };
   const securityContext = { ...RESTRICTED_POD.securityContext, ...RESTRICTED_CONTAINER };

@@ -22,10 +22,10 @@ type Miss = {
 };
 
 /**
- * A guest *misses* its agent if kube-scheduler binds it to another one, where it passes a limit and
- * is evicted, or where the kubelet rejects it. Its replacement would get the same agent again, whose
- * room would then serve nobody. One miss may be a race. After a second one the PodSet avoids that agent
- * for `MISS_MS`.
+ * A guest *misses* its agent if kube-scheduler binds it to another one, where it exceeds a limit
+ * and is evicted, or where the kubelet rejects it. Its replacement would get the same agent again,
+ * whose room would then serve nobody. One miss may be a race. After a second one the PodSet avoids
+ * that agent for `MISS_MS`.
  *
  * kube-scheduler may also bind the guest to an agent on which Mezzo accumulates room for other work.
  * The guest is not evicted, but it delays that work by its whole run time. So one such miss is enough:

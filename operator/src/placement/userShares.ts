@@ -25,7 +25,6 @@ interface Use {
   readonly pastShare: number;
 }
 
-/** The use of a task's namespace, and that of its user. */
 export interface UserStanding {
   readonly namespace: Use;
   readonly user: Use;

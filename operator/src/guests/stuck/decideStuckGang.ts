@@ -36,7 +36,7 @@ import type { GuestPod } from '../rules/members.ts';
 
 type StuckRecord = NonNullable<NonNullable<PodSetObject['status']>['stuck']>;
 
-/** How long a gang may lack a stuck member, unless the Pods name a time-out. */
+/** How long a needed member may be stuck, unless the Pods name another time-out. */
 export const TIMEOUT_MS = 1_800_000;
 /** A container in a crash loop runs now and then. The kubelet forgets its crashes after this time. */
 export const RECOVERY_MS = 600_000;
@@ -56,7 +56,7 @@ export interface StuckPlan {
   readonly record?: StuckRecord;
   /** The stuck member, and what will happen to the gang. */
   readonly warning?: JobFault & { readonly pod: GuestPod };
-  /** Set at the time-out: the record that begins the stop, if all these Pods can be evicted. */
+  /** Set at the time-out. Its `record` begins the stop, if all `pods` can be evicted. */
   readonly due?: { readonly record: StuckRecord; readonly pods: readonly GuestPod[] };
   /** The members that a recorded stop has yet to evict. */
   readonly victims?: readonly GuestPod[];
@@ -119,6 +119,7 @@ const serves = (pod: GuestPod): boolean =>
 /** Returns why a gang has no time-out, if it has none. */
 function whyExempt(staying: readonly GuestPod[]): string | undefined {
   if (staying.some(serves)) return 'other members serve';
+  // Mezzo stores `timesOut` on each member that it admits. Older releases did not.
   return staying.every((pod) => admittedAsOf(pod)?.timesOut)
     ? undefined
     : 'it started before Mezzo was upgraded or admitted its Pods';

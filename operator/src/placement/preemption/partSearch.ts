@@ -13,13 +13,14 @@ import { Rights } from './rights.ts';
 import type { Draft } from './spareVictims.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
 
-/** The number of orders in which the batches are tried at one site. */
+/** The most orders of the batches that are tried at one site. */
 const MAX_ORDERS = 3;
 
 /**
  * Places all members of a gang at one *site*, a set of agents that `draftGang` proposes. A gang can
  * have several *parts*, such as workers and a launcher, each with its own size and rules. So the
- * members come in *batches* of equal tasks.
+ * members come in *batches* of equal tasks. An *auxiliary* part needs no devices, while others do.
+ * Drafting places members in the shared forecast and removes their victims. `undraft` reverts both.
  */
 export class PartSearch {
   /** The attempt in free room that got furthest: how many members fitted, and what stopped the next. */
@@ -67,6 +68,7 @@ export class PartSearch {
     if (levels.length === 0) return drafted;
     undraft(this.#state, drafted.drafts);
     const { group, count } = this.#batches[0] as MemberBatch;
+    // The first `count` drafts are those of the first batch. A greater preference value is worse.
     const leastLiked = drafted.drafts
       .slice(0, count)
       .map(({ placed }) => preferenceFor(forecast, group, placed.agent))
@@ -167,7 +169,7 @@ export function isFreeNow(forecast: Forecast, { placed: { agent, group } }: Draf
 function mayReclaimAsWhole(
   state: PreemptionState,
   { drafts, rules }: Drafted,
-  terms: Wanted,
+  wanted: Wanted,
 ): boolean {
   const reclaimed = [...rules].flatMap(([task, rule]) => (isReclaim(rule) ? task : []));
   const lastOfPart = new Map(drafts.map((draft) => [draft.placed.group.gang?.part, draft]));
@@ -175,10 +177,10 @@ function mayReclaimAsWhole(
   return [...lastOfPart.values()].every((draft) => {
     const { group, agent } = draft.placed;
     if (isAuxiliary(group.gang)) return true;
-    // Go back to before this member was placed and the victims were chosen, ask, and then redo both.
+    // Take the member out and put the victims back, ask with the widest rights, and then redo both.
     state.forecast.unplace(draft.placed);
     for (const task of reclaimed) expectEnd(state, task, -1);
-    const rights = new Rights(state, group, { ...terms, agent, isLastResort: true });
+    const rights = new Rights(state, group, { ...wanted, agent, isLastResort: true });
     const isOwed = reclaimed.every((task) => rights.ruleFor(task) !== undefined);
     for (const task of reclaimed) expectEnd(state, task);
     draft.placed = state.forecast.place(group, agent);

@@ -50,13 +50,12 @@ export const REQUEST_MS = 600_000;
  * 3. `pending` has those tasks of the lines for which room may be made now. While the framework is
  *    disconnected or in a back-off, these are only the tasks that have held room already.
  *
- * Each change ends in `#publish`, which repeats steps 2 and 3.
+ * Each change ends in `#publish`, which repeats steps 2 and 3. Room is held for a task's number,
+ * its `instance`. `HeldOffers` starts a *back-off* when the framework leaves such room unused.
  */
 export class FrameworkDemand {
-  /** The room that is held for its tasks until it is offered. */
   readonly held: HeldOffers;
   readonly offers: OfferUse;
-  /** The back-offs as the status of the Framework has them. */
   storedBackOffs: readonly RoomBackOff[];
   readonly #sources: FrameworkSources;
   readonly #tasks: WaitingTasks;
@@ -80,7 +79,7 @@ export class FrameworkDemand {
   readonly #sinceMs = new WeakMap<Need, number>();
   /** All that the task groups of the lines were built from, apart from their needs. */
   #groupInputs: readonly unknown[] = [];
-  /** It stays the same array until it changes. */
+  /** The result of step 3. The array is replaced only when its content changes. */
   pending: readonly Demand[] = [];
 
   /** Continues the preemptions and the back-offs that the object has stored. */
@@ -171,6 +170,7 @@ export class FrameworkDemand {
     const isAway = this.#isResuming || this.#sources.allocation().member(framework) === undefined;
     if (!isAway || this.#isGone()) return;
     // Accumulated room would not have come back to the framework if it had been connected.
+    // `() => false` includes the places whose instance has another hold too.
     const accumulations = this.#sources.holds().accumulated.accumulations(() => false);
     if (accumulations.some(({ places }) => places.some((place) => place.agent === agent))) return;
     const heldOn = this.#readHeldAgents();
@@ -274,19 +274,21 @@ export class FrameworkDemand {
       if (!suppressed.has(role) && !this.#wantedRoles.has(role)) this.#histories.delete(role);
   }
 
-  /** Assumes as many tasks in each role as may preempt at a time. Those that fit in their held room stay. */
+  /** Assumes `maxOpen` tasks in each role. One with a hold stays if `spec.taskSize` fits in it. */
   #assume(member: AllocatorFramework): void {
     const heldOn = this.#readHeldAgents();
     const held = this.#tasks.all.filter(({ instance }) => heldOn(instance) !== undefined);
-    const isPaused = this.#sources.clock.nowMs() < this.held.assumesFromMs;
+    const awaitsSuppress = this.#sources.clock.nowMs() < this.held.assumesFromMs;
     const needs = [...this.#wantedRoles.keys()].flatMap((role) => {
-      const withRoom = held.flatMap(({ need }) =>
+      const needsWithHold = held.flatMap(({ need }) =>
         need.role === role ? (restated(need, this.statedSize) ?? []) : [],
       );
       const client = { member, role, history: this.historyOf(role), stated: this.statedSize };
-      const need = isPaused ? undefined : gatherAssumed(this.#sources, client);
-      const missing = this.held.maxOpen - withRoom.length;
-      return need ? withRoom.concat(Array.from({ length: missing }, () => need)) : withRoom;
+      const need = awaitsSuppress ? undefined : gatherAssumed(this.#sources, client);
+      const missing = this.held.maxOpen - needsWithHold.length;
+      return need
+        ? needsWithHold.concat(Array.from({ length: missing }, () => need))
+        : needsWithHold;
     });
     this.#tasks.replace(needs, heldOn);
   }
@@ -358,6 +360,7 @@ export class FrameworkDemand {
   ): readonly Demand[] {
     const tiers = gatherRoles(this.#sources.world).get(group.role)?.spec.tiers;
     if (tiers?.includes(group.tier) === false) return [];
+    // The rules are undefined while the template's claims are unread or unusable.
     const getsRoom =
       this.#isConnected &&
       this.#claims.rulesOf(templateOf(this.#subscriber.object, need)) !== undefined &&

@@ -19,7 +19,7 @@ export interface FrameworkSources extends ClaimSources {
   readonly holds: () => Pick<Holds, 'list' | 'comingRoom' | 'accumulated'>;
 }
 
-/** A connected framework in one role. */
+/** A connected framework in one role. `member` is the allocator's view of it. */
 interface Client {
   readonly member: AllocatorFramework;
   readonly role: RolePath;

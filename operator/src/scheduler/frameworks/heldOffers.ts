@@ -30,7 +30,7 @@ export const PATIENCE_MS = 60_000;
 export const SUPPRESS_MS = 5_000;
 /** A series of launches ends after a pause of this length. */
 const SERIES_MS = 600_000;
-/** Nobody knows which assumed task is the last, so the launch of one counts only this much in a series. */
+/** The launch of an assumed task counts only this much, because no further task may follow. */
 const ASSUMED_GROWTH = 1 / 4;
 const NO_SERIES = { launches: 0, untilMs: 0 };
 
@@ -51,7 +51,7 @@ export class HeldOffers {
   readonly outcomes = new BoundedMap<number, OfferOutcome>(2 * MAX_OPEN);
   /** The resources that admission added to the last Pod, such as those of a sidecar. */
   added = NO_RESOURCES;
-  /** Until this time no further task is assumed. */
+  /** Until this time no further task is assumed, so that the framework can call SUPPRESS. */
   assumesFromMs = 0;
   readonly #sources: FrameworkSources;
   readonly #owner: Owner;
@@ -66,7 +66,6 @@ export class HeldOffers {
     this.#owner = owner;
   }
 
-  /** The number of preemptions that the framework may have at a time. */
   get maxOpen(): number {
     return Math.min(MAX_OPEN, 1 + Math.floor(this.#launchesInSeries()));
   }
@@ -110,21 +109,22 @@ export class HeldOffers {
   noteAnswer({ offers, launches, left }: OfferAnswer, pool: string, heldOn: HeldOn): void {
     const [{ agent, role }] = offers;
     const history = this.#owner.historyOf(role);
-    const offered = this.#holdsIn(offers);
+    const offeredHolds = this.#holdsIn(offers);
     const used = resourcesOf(launches);
     for (const launch of launches) {
-      const task = this.#owner.tasks.take(offers[0], launch, heldOn, offered);
+      const task = this.#owner.tasks.take(offers[0], launch, heldOn, offeredHolds);
       history.noteLaunch(pool, launch, task?.need);
-      const usedHold = task && offered.get(task.instance);
-      if (usedHold) offered.delete(usedHold.instance);
+      const usedHold = task && offeredHolds.get(task.instance);
+      if (usedHold) offeredHolds.delete(usedHold.instance);
       const hadHold = Boolean(task && heldOn(task.instance));
       void this.#followLaunch(launch, { task, usedHold, agent, role, used, hadHold });
     }
     // A framework may launch one task per offer. The room that it has left is offered again.
     let rest = launches.length === 0 ? NO_RESOURCES : left;
-    for (const hold of offered.values())
+    for (const hold of offeredHolds.values())
       if (fits(hold.resources, rest)) rest = subtract(rest, hold.resources);
-      else if (this.#owner.hasRequested()) this.#endRequested(hold, used);
+      else if (this.#owner.hasRequested()) this.#endAndJudge(hold, used);
+      // Without a REQUEST the size was only assumed, so any launch avoids a back-off.
       else if (launches.length > 0) this.#release(hold, used);
       else this.#endUnused(hold, resourcesOf(offers));
   }
@@ -161,6 +161,7 @@ export class HeldOffers {
     const { isCreated, added } = await launch.result;
     const hasAdmissionAddedMore = !fits(added, this.added);
     if (!equal(added, this.added)) this.added = added;
+    // A newer REQUEST raises the version, and replaces the tasks of the old one.
     const isStillRequested = wasRequested && requestVersion === this.#owner.tasks.version;
     const isRefusedOutsideHold = !isCreated && !usedHold;
     if (isStillRequested && isRefusedOutsideHold) this.#keepWaiting(task);
@@ -170,17 +171,18 @@ export class HeldOffers {
       this.#owner.historyOf(role).noteNewPod(launch.resources, usedHold !== undefined);
     if (!isCreated) {
       // If admission has added more than before, the next room includes that, so no back-off follows.
-      if (usedHold && !hasAdmissionAddedMore) this.#endRequested(usedHold, NO_RESOURCES);
+      if (usedHold && !hasAdmissionAddedMore) this.#endAndJudge(usedHold, NO_RESOURCES);
       return;
     }
     // An assumed task may be larger than the real one, so little use of its room starts no back-off.
-    if (usedHold && wasRequested) this.#endRequested(usedHold, add(used, added));
+    if (usedHold && wasRequested) this.#endAndJudge(usedHold, add(used, added));
     else if (usedHold) this.#release(usedHold, used);
     if (wasRequested || hadVictims) this.#extendSeries(wasRequested ? 1 : ASSUMED_GROWTH);
   }
 
-  /** The task keeps its hold. Otherwise each offer of a node that its rules exclude would end both. */
+  /** A task whose Pod was refused outside its hold waits again, and keeps its number and hold. */
   #keepWaiting({ need, instance }: WaitingTask): void {
+    // Otherwise each offer of a node that its rules exclude would end both the task and the hold.
     this.outcomes.delete(instance);
     this.#owner.tasks.add(need, instance);
     this.#owner.publish();
@@ -192,18 +194,18 @@ export class HeldOffers {
   }
 
   #endUnused(hold: Hold, offered: Resources): void {
-    if (this.#owner.hasRequested()) return this.#endRequested(hold, NO_RESOURCES);
+    if (this.#owner.hasRequested()) return this.#endAndJudge(hold, NO_RESOURCES);
     this.#owner.noteUnrequested(hold, offered);
     this.#release(hold, NO_RESOURCES);
   }
 
-  /** Ends a hold that a REQUEST or a refused launch has asked for. Little use starts a back-off. */
-  #endRequested(hold: Hold, used: Resources): void {
+  /** For requested room or a refused launch. If little of the room was used, a back-off begins. */
+  #endAndJudge(hold: Hold, used: Resources): void {
     this.#owner.historyOf(hold.role).noteEndOfHold(hold.resources, used);
     this.#release(hold, used);
   }
 
-  /** Records the outcome of a hold. A task that still waits gets a new number, so it has no hold. */
+  /** Records the hold's outcome. A task that still waits gets a new number, so it has no hold. */
   #release({ instance, agent, role }: Hold, used: Resources): void {
     if (isEmpty(used) || this.#owner.historyOf(role).pausedUntilMs !== undefined)
       this.#series = NO_SERIES;
@@ -217,11 +219,13 @@ export class HeldOffers {
   }
 }
 
+/** The `FrameworkDemand` of the framework. `publish` derives its pending tasks from `tasks`. */
 interface Owner {
   readonly id: FrameworkId;
   readonly tasks: WaitingTasks;
   readonly historyOf: (role: RolePath) => AnswerHistory;
   readonly hasRequested: () => boolean;
+  /** Notes that room for an assumed task stayed unused, which can start a back-off. */
   readonly noteUnrequested: (where: Pick<Hold, 'role' | 'agent'>, offered: Resources) => void;
   readonly publish: () => void;
 }

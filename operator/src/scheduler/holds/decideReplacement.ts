@@ -99,7 +99,7 @@ const DEADLINES = {
     clock: 'monotonicMs',
     at: (replacement) => vacantSinceMs(replacement) + maxVacantMs(replacement),
   },
-  /** The successor of a failed task has had time to start. For other causes, this is always past. */
+  /** A failed task's successor has had time to start after its back-off. Otherwise always past. */
   backOff: {
     clock: 'wallMs',
     at: ({ cause, dueMs = 0 }) => (cause === 'failure' ? dueMs + TIME_LIMITS.stepMs : -Infinity),
@@ -123,7 +123,7 @@ export function nextDeadlines(of: Replacement, seen: Observation) {
   return next;
 }
 
-/** Returns when the old task ended. If a drained task has got room back, the time begins again. */
+/** Returns when the old task ended, or a drained task got room back. Infinity while it runs. */
 function vacantSinceMs(replacement: Replacement): number {
   const { state, awaitedMs = -Infinity } = replacement;
   return Math.max(state.endedMs ?? Infinity, awaitsNode(replacement) ? -Infinity : awaitedMs);
@@ -132,6 +132,7 @@ function vacantSinceMs(replacement: Replacement): number {
 function maxVacantMs(replacement: Replacement): number {
   const { old, cause, successor, state, isForRollout } = replacement;
   const { stepMs, preemptionMs, rolloutMs } = TIME_LIMITS;
+  // `awaitsNode` is true while a drain has left the successor without room on any node.
   if (old.pod.guest === undefined) {
     if (awaitsNode(replacement)) return rolloutMs;
     return successor.needsVictims && cause !== 'failure' ? preemptionMs : stepMs;
@@ -166,7 +167,7 @@ export function decideReplacement(
       return isRoomGone && !mayKeepOnlyQuota(next) ? undefined : next;
     }
     case 'startFailed':
-      // The failure says nothing about the room while other tasks are still charged for it.
+      // While other tasks are still charged for the room, a failure does not prove it useless.
       if (replacement.lastCheck?.isCrowded) return replacement;
       if (isForRollout)
         return { ...replacement, state: { kind: 'unusable', endedMs: state.endedMs } };
@@ -199,7 +200,7 @@ function afterObservation(replacement: Replacement, seen: Observation): Replacem
   };
 }
 
-/** The numbers are those of the diagram. */
+/** The numbers are those of the diagram at the top. Step 5 is the event `startFailed`. */
 function nextState(replacement: Replacement, seen: Observation): ReplacementState {
   const { old, state } = replacement;
   const { live, pending, monotonicMs } = seen;

@@ -85,6 +85,7 @@ function* searchVictims(tools: PlanTools, state: GatheredState): Generator<void,
  */
 function waitingGroups({ world, scheduler, waiting }: PlanTools, { whole }: GatheredState) {
   const roleOf = gatherRoles(world);
+  // `whole` has the holds that cover all that their task needs.
   const held = new Set(whole.map(holdKey));
   const needy = waiting().filter(
     ({ group: { role, jobKey, offer }, instance, sinceMs }) =>
@@ -107,9 +108,12 @@ function plansFor(
 ): readonly PreemptionPlan[] {
   const { group } = waiting[0] as PendingTask;
   if (!hasVictims(state, group).now) return [];
+  // Skip the tasks that have accumulated enough room, and count the others' partial holds as free.
   const tasks = withoutPlace(waiting, state.accumulated.of(group.jobKey));
   openOwnRoom(state, tasks);
+  // `minimum.whole` is set for a gang that lacks members which must start together.
   const minimum = wantedOf(tools, state, group, tasks);
+  // Search while the accumulations that the group may not take (`kept`) occupy their room.
   return state.accumulated.beside(splitAccumulations(tools, state, group).kept, () => {
     const planOneByOne = (some: readonly PendingTask[], scope = {}) =>
       byGroup(some).flatMap((alike) => {

@@ -7,6 +7,7 @@
  * - the extra Pod of a rollout, while no other extra Pod of its role is younger than `minRunSeconds`.
  *
  * The *extra Pod* is the one that a rollout starts beyond its replicas, before it stops an old Pod.
+ * A *service* is the key that all Pods of a ServiceJob or Deployment share, of whatever template.
  *
  * This is an order, and no right to evict. After `minRunSeconds`, another role may reclaim an extra Pod.
  * If that Pod was not ready, its template counts as *stuck*, and is no longer served first. So a broken
@@ -35,9 +36,7 @@ export interface ServedFirstSources
   extends WorkloadSources,
     Pick<JobShares, 'isDrained' | 'lackedBy'> {
   readonly roles: readonly RoleSpec[];
-  /** The keys of the workloads that roll out. */
   readonly rollingOut: ReadonlySet<string>;
-  /** The groups of the tasks that are being launched. */
   readonly launching: () => readonly TaskGroup[];
   readonly stuck: StuckTemplates;
   readonly nowMs: number;
@@ -95,6 +94,7 @@ export class ServedFirst {
     const { pending = [] } = workloads.get(group.jobKey) ?? {};
     // `pending` and `lackedBy` still count the tasks that were placed in this round.
     const placed = this.#countPlaced(serviceOf(group));
+    // After a drain, skip the replacements that have been placed already.
     const replacement = this.isPreempted(group)
       ? pending[0]
       : pending.filter(({ task }) => isDrained?.(task)).at(placed);

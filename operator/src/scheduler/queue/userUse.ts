@@ -67,8 +67,9 @@ export class UserUse {
   }
 
   readonly accountsOf = (group: TaskGroup): UserAccounts | undefined =>
-    this.#accountsOf(group, group.placement?.labels);
+    this.#accountsByLabels(group, group.placement?.labels);
 
+  /** Returns the shares for one decision. It adds the `launching` tasks, which have no Pod yet. */
   shares(total: () => Resources, launching: Iterable<{ readonly task: PendingTask }>): UserShares {
     const shares = new UserShares({
       total: lazy(total),
@@ -82,7 +83,8 @@ export class UserUse {
 
   chargeOf(pod: Pod): Charge | undefined {
     const task = liveTaskOf(pod);
-    const accounts = task && this.#accountsOf(task, pod.metadata.labels, pod.metadata.namespace);
+    const accounts =
+      task && this.#accountsByLabels(task, pod.metadata.labels, pod.metadata.namespace);
     return accounts && { accounts, amounts: add(task.resources, task.revocable) };
   }
 
@@ -90,7 +92,7 @@ export class UserUse {
     return userLabelOf(gatherRoles(this.#options.world).get(role));
   }
 
-  #accountsOf(
+  #accountsByLabels(
     { role, jobKey = '' }: Pick<TaskView, 'role' | 'jobKey'>,
     labels: Workload['labels'],
     namespace?: string,
@@ -115,6 +117,6 @@ export class UserUse {
   }
 }
 
-/** Returns the key of the label that names a user: '' if there is none, and undefined unless the role is fair. */
+/** Returns the key of a fair role's user label, or '' if it has none. Undefined for other roles. */
 export const userLabelOf = (role: RoleObject | undefined): string | undefined =>
   role?.spec.jobOrder === 'fair' ? (role.spec.userLabel ?? '') : undefined;

@@ -8,10 +8,7 @@ import { agentsById } from '../../placement/clusterFigures.ts';
 import { contextAlone, fitsWhenEmpty, roomWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import { requirementsOf } from '../queuesOf.ts';
 
-/**
- * The most agents that `RunnableCounts.of` examines per second. Beyond that, it returns an outdated
- * count, or else assumes that all tasks can run.
- */
+/** After this many agents in one second, `of` returns an outdated count, or else all `wanted`. */
 const MAX_VISITS = 100_000;
 const MAX_ENTRIES = 20_000;
 

@@ -59,8 +59,7 @@ export function mayFitElsewhere(forecast: Forecast): (mover: Mover) => boolean {
  * Returns the best agent that has room for a moved task now, or else what hinders the move. The
  * task stays in its pool, so that no share changes, and in the topology domain of its gang. A
  * spreading service that has several agents keeps at least two. No task moves to a `closed` agent.
- * Assumes: the forecast has removed the task and the `later` ones, and has placed the `earlier`
- * ones.
+ * Assumes: the forecast lacks the task and the `later` ones, and has placed the `earlier` ones.
  */
 export function decideDestination(
   forecast: Forecast,
@@ -105,6 +104,7 @@ export function decideDestination(
     // Report the first hindrance that says more than `noPlace`.
     if (hindrance && whyNot.kind === 'noPlace') whyNot = hindrance;
   }
+  // This only drops the forecast's cached context of the group.
   forecast.forget(group);
   return best ?? whyNot;
 }
@@ -137,9 +137,8 @@ function candidatesAmong(
 
 /**
  * Returns what keeps the replacement from starting on the agent without a wait. It must fit twice:
- * once all moves are done, and beside the tasks that still run when it starts. Those are the
- * agent's terminating tasks, the old task with `StartFirst`, and the job's `later` movers with
- * `OneByOne`.
+ * once all moves are done, and beside the tasks that still run when it starts: the agent's
+ * terminating tasks, the old task with `StartFirst`, and the job's `later` movers with `OneByOne`.
  */
 function hindranceOn(
   forecast: Forecast,
@@ -153,7 +152,7 @@ function hindranceOn(
     order === 'OneByOne' && other.task.jobUid === task.jobUid ? other.task : [],
   );
   const running = [...forecast.leavingFrom(agent.id), ...siblings, ...(startsFirst ? [task] : [])];
-  // Put these tasks back into the forecast for the second test.
+  // The forecast lacks these tasks. `toggle` puts each back for the second test, until its `undo`.
   for (const other of running) forecast.toggle(other);
   const obstacle = afterAllMoves ?? obstacleOn(forecast, group, agent);
   for (const _other of running) forecast.undo();
