@@ -13,10 +13,7 @@ type Features = { readonly [name: string]: string | boolean | undefined };
  */
 export const FEATURE_PREFIX = 'feature.node.kubernetes.io/';
 
-/**
- * CPU flags whose label name differs from the kernel's name. All other flags are upper-cased, with
- * underscores removed.
- */
+/** Labels that differ from the kernel's flag. Other flags only lose `_`, and are upper-cased. */
 const X86_FLAGS: { readonly [flag: string]: string } = {
   aes: 'AESNI',
   fma: 'FMA3',

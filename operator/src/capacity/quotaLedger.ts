@@ -1,6 +1,7 @@
 /**
- * Derives the ledger of promises. New work, and a new promise, must fit beside what is used and what is
- * promised. Nothing of it is stored.
+ * Derives the ledger of promises, which is never stored. A *promise* is quota that is set aside for
+ * a later start. New work, and a new promise, must fit beside what is used and what is promised.
+ * A promise has one entry for each *limit* over it: that of a role, maybe for one tier or pool.
  *
  * | kind       | promised to                                                                     |
  * |------------|---------------------------------------------------------------------------------|
@@ -108,9 +109,9 @@ export function quotaLedgerOf(cluster: Cluster, promises: Promises): QuotaLedger
   return ofInstances.concat(ofRollbacks.filter(({ promised }) => !isEmpty(promised)));
 }
 
-/** Returns the entries of holds and starts. A second promise to an instance has only what exceeds the first. */
+/** Returns the entries of holds and starts. `subtract` never goes below zero. */
 function instanceEntriesOf(cluster: Cluster, starts: readonly PromisedStart[]): QuotaLedger {
-  // Only the instances of these jobs can have more than one promise.
+  // An instance can have a second promise only from a start, or from a plan that is not stored yet.
   const mayRepeat = new Set([
     ...cluster.holds.filter(({ isAssumed }) => isAssumed).map(({ heldFor }) => heldFor),
     ...starts.map(({ jobKey }) => jobKey),
@@ -256,7 +257,6 @@ const byLimit = memoize((ledger: QuotaLedger) => Map.groupBy(ledger, ({ limit })
 export const entriesUnder = (ledger: QuotaLedger, { key }: Pick<Limit, 'key'>): QuotaLedger =>
   byLimit(ledger).get(key) ?? [];
 
-/** Adds up the entries under one limit. */
 export const promisedIn = (
   ledger: QuotaLedger,
   { key }: Pick<Limit, 'key'>,

@@ -26,7 +26,7 @@ import {
   usesUnreserved,
 } from './quotaUse.ts';
 
-/** `use` has what the roles consume and what is free, in the cluster or in one pool. */
+/** Returns undefined if no guarantee objects. `use` describes the whole cluster or one pool. */
 export function guaranteeVeto(use: QuotaUse, request: QuotaRequest): QuotaVeto | undefined {
   // Guarantees never block a successor that needs no more resources than the old task.
   if (needsNoMore(request)) return undefined;
@@ -34,6 +34,7 @@ export function guaranteeVeto(use: QuotaUse, request: QuotaRequest): QuotaVeto |
   const consumption = withoutOwnHolds(use);
   const pools = possiblePools(use, requestedPool(request));
   const room = { consumption, pools, free, tainted, isPreemptible: mayBorrow(request) };
+  // For a task without an agent, a veto must hold on every agent, so the backing is a lenient one.
   const backing = request.agent === undefined ? backingOfAnyAgent : freeBackingOf(request.agent);
   const blocking =
     blockingGuarantee(room, request.role, unreserved(request), backing) ??

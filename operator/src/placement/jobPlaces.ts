@@ -12,11 +12,9 @@ import { compareDamage } from './preemption/damage.ts';
 import { unusedDevices } from './scarceDevices.ts';
 import type { Simulation } from './simulation.ts';
 
-// `JobPlaces` chooses the best of the hosts on which a task fits.
-
 export const ZONE = 'topology.kubernetes.io/zone';
 
-/** These checks run for each task. They skip a host unless it ranks above the best host so far. */
+/** The checks whose result changes as tasks are placed, so that `best` repeats them. */
 const PER_TASK = checksReading('podCount', 'otherPods', 'resources');
 const RESOURCES = checksReading('resources');
 
@@ -43,9 +41,8 @@ interface Candidate<H> {
   readonly failures: number;
   /** The position of the agent's pool in the task's order of pools. Equally good pools share a step. */
   readonly step: number;
-  /** The score from node affinity and taints. */
   readonly nodePoints: number;
-  /** `nodePoints` plus the score that depends on other Pods. */
+  /** `nodePoints`, from node affinity and taints, plus the score that depends on other Pods. */
   points: number;
   /** Counts the kinds of scarce devices that the agent has and the group does not use. */
   readonly unusedDevices: number;
@@ -67,7 +64,6 @@ const byFit = (candidate: Candidate<unknown>, other: Candidate<unknown>): number
 
 const UNCOUNTED: Count = { instances: 0 };
 
-/** Returns a function that gives the counter of a name, and creates it on first use. */
 function countsBy<Name>(initialCount: (name: Name) => number): (name: Name) => Count {
   const made = new Map<Name, Count>();
   return (name) => entryOf(made, name, () => ({ instances: initialCount(name) }));
@@ -139,7 +135,7 @@ export class JobPlaces<H extends Host> {
     }
   }
 
-  /** Counts one more task of the job on the agent. */
+  /** Counts one more task of the job on the agent and in its zone. */
   notePlaced(agent: AgentId): void {
     for (const count of Object.values(this.#countsOn(agent)))
       if (count !== UNCOUNTED) count.instances++;
@@ -162,7 +158,7 @@ export class JobPlaces<H extends Host> {
       });
   }
 
-  /** Returns the best host for one more task, among those that `isAllowed` accepts. */
+  /** Returns the best allowed host for one more task. `held` is the agent that holds its room. */
   best(isAllowed: (host: H) => boolean, held?: AgentId): H | undefined {
     const { rules } = this.#context;
     if (rules?.hasMovingPreferences === true)

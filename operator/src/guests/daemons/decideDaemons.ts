@@ -48,9 +48,9 @@ const staysForGood = (task: TaskView): boolean =>
   isSystemPod(task.pod) || isService(task.pod) || serviceOf(task) !== undefined;
 
 /**
- * Decides one step for each gated Pod of a DaemonSet. Such a Pod goes first in its role: if the
- * role is at a limit, the Pod gets the next free quota, and spare tasks of the role are evicted for
- * it.
+ * Decides one step for each gated Pod of a DaemonSet. Such a Pod goes first in its role: at a
+ * limit, it gets the next free quota, and spare tasks of the role are evicted for it. A `Supposed`
+ * is a consumption with tasks added or left out. What is added to `now` shows in each `Outlook`.
  */
 export function decideDaemons(facts: Facts): readonly DaemonStep[] {
   const now = new Supposed(facts.consumption);

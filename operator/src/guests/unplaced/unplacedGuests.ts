@@ -44,6 +44,7 @@ export class UnplacedGuests {
   /** Returns a test of whether kube-scheduler may yet make room for a task. Mezzo evicts nothing for it meanwhile. */
   readonly awaitingScheduler = (nowMs: number): ((task: PendingTask) => boolean) => {
     const untried = this.list().filter((pod) => !isUnschedulable(pod));
+    // their node looks fuller than it will be.
     // Until their victims have ended, the node of these Pods looks fuller than it will be.
     const nominated = this.#world.pods
       .byIndex('unboundGuest', 'admitted')

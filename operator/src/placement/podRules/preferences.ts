@@ -41,7 +41,6 @@ export class Preferences {
     for (const { counts } of this.#podTerms) counts.change(pod, by);
   }
 
-  /** Returns the part of the score that comes from node affinity and taints. */
   nodePoints(node: SeenNode): number {
     const { tolerations, preferred } = this.#placement;
     let points = -TAINT_POINTS * countUntoleratedSoftTaints(tolerations, node.taints);
@@ -49,7 +48,6 @@ export class Preferences {
     return points;
   }
 
-  /** Returns the part of the score that depends on other Pods. */
   podPoints(node: SeenNode): number {
     let points = 0;
     for (const { counts, weight, term } of this.#podTerms)

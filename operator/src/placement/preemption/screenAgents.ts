@@ -26,7 +26,7 @@ export interface Screening {
 
 interface ScreenOptions {
   readonly rights: Rights;
-  /** True if tasks in the tiers below `production` may be victims. */
+  /** True if all tiers below `production` may be victims. Else only reclaimed borrowers count. */
   readonly takesLower: boolean;
   /**
    * Set if the waiting task would exceed a quota limit: names the role with that limit. One victim
@@ -36,7 +36,10 @@ interface ScreenOptions {
   readonly limitOf: string | undefined;
 }
 
-/** Classifies the agents by the resource sums in the task index, without reading any task. */
+/**
+ * Classifies the agents by the resource sums in the task index (`stock`), without reading any task.
+ * If 5 CPUs are missing, and the largest task of a lower tier has 2, the estimate is 3 victims.
+ */
 export function screenAgents(
   state: PreemptionState,
   group: TaskGroup,
@@ -47,22 +50,20 @@ export function screenAgents(
   const { index } = forecast;
   const amountsIn = (kinds: readonly TaskKind[]) =>
     kinds.length === 0 ? () => NO_RESOURCES : index.amountsIn(kinds);
-  const inTier = amountsIn(rights.kindsInTier());
+  const ofOwnTier = amountsIn(rights.kindsInTier());
   const revocable = amountsIn(rights.reclaimedBorrowers());
-  const limited = limitOf === undefined ? [] : rights.kinds(limitOf);
-  const runsLimited = index.agentsWith(limited, agents.length);
+  const kindsUnderLimit = limitOf === undefined ? [] : rights.kinds(limitOf);
+  const runsVictimUnderLimit = index.agentsWith(kindsUnderLimit, agents.length);
   const lacking = new Map<string, number>();
   const first: AllocatorAgent[] = [];
   const short: AllocatorAgent[] = [];
-  // These agents need victims of the group's own tier, whose number is not estimated.
-  const last: AllocatorAgent[] = [];
+  const unestimated: AllocatorAgent[] = [];
   const byCount = new Map<number, AllocatorAgent[]>();
   for (const agent of agents) {
     const stock = index.stockOn(agent.id);
     let victims = 0;
     let needsOwnTier = false;
-    // A resource of which too little can be freed.
-    let scarce: string | undefined;
+    let lackingResource: string | undefined;
     for (const name in group.resources) {
       const missing =
         amountOf(group.resources, name) + amountOf(stock.used, name) - amountOf(agent.total, name);
@@ -70,26 +71,26 @@ export function screenAgents(
       const ofLowerTiers = amountOf(takesLower ? stock.lower : revocable(stock), name);
       if (missing <= ofLowerTiers)
         victims = Math.max(victims, Math.ceil(missing / amountOf(stock.largest, name)));
-      else if (missing - ofLowerTiers <= amountOf(inTier(stock), name)) needsOwnTier = true;
-      else scarce ??= name;
+      else if (missing - ofLowerTiers <= amountOf(ofOwnTier(stock), name)) needsOwnTier = true;
+      else lackingResource ??= name;
     }
     const areSumsUnreliable =
       forecast.isChanged(agent.id) || agent.reservations.length > 0 || agent.withheld;
     if (areSumsUnreliable) first.push(agent);
-    else if (scarce !== undefined) {
-      lacking.set(scarce, (lacking.get(scarce) ?? 0) + 1);
-      if (!isEmpty(inTier(stock))) short.push(agent);
-    } else if (needsOwnTier || !Number.isFinite(victims)) last.push(agent);
+    else if (lackingResource !== undefined) {
+      lacking.set(lackingResource, (lacking.get(lackingResource) ?? 0) + 1);
+      if (!isEmpty(ofOwnTier(stock))) short.push(agent);
+    } else if (needsOwnTier || !Number.isFinite(victims)) unestimated.push(agent);
     else if (victims === 0) first.push(agent);
     else {
-      const needsVictimElsewhere = limited.length > 0 && !runsLimited(agent.id);
+      const needsVictimElsewhere = kindsUnderLimit.length > 0 && !runsVictimUnderLimit(agent.id);
       if (needsVictimElsewhere) victims += 1;
       const alike = byCount.get(victims);
       if (alike) alike.push(agent);
       else byCount.set(victims, [agent]);
     }
   }
-  return { first, lacking, short, rest: () => inOrder(state, byCount, last) };
+  return { first, lacking, short, rest: () => inOrder(state, byCount, unestimated) };
 }
 
 /**
@@ -99,9 +100,9 @@ export function screenAgents(
 function* inOrder(
   { forecast, order }: PreemptionState,
   byCount: ReadonlyMap<number, readonly AllocatorAgent[]>,
-  last: readonly AllocatorAgent[],
+  unestimated: readonly AllocatorAgent[],
 ): Generator<AllocatorAgent, undefined> {
-  const placeOn = ({ id }: AllocatorAgent): number => {
+  const bestShareRankOn = ({ id }: AllocatorAgent): number => {
     let place = Number.POSITIVE_INFINITY;
     for (const role of forecast.index.stockOn(id).roles)
       place = Math.min(place, order.placeOf(role, id));
@@ -110,11 +111,11 @@ function* inOrder(
   // An agent lists no roles if all its possible victims are likely to be essential. Such agents go last.
   const onlyEssential: (readonly AllocatorAgent[])[] = [];
   for (const [, alike] of ascending(byCount))
-    for (const [place, agents] of ascending(Map.groupBy(alike, placeOn)))
+    for (const [place, agents] of ascending(Map.groupBy(alike, bestShareRankOn)))
       if (Number.isFinite(place)) yield* agents;
       else onlyEssential.push(agents);
   yield* onlyEssential.flat();
-  yield* last;
+  yield* unestimated;
 }
 
 const ascending = <T>(map: ReadonlyMap<number, T>) =>

@@ -43,11 +43,13 @@ export function helpfulLabel(
     const tasks = pool
       .flatMap(({ id }) => pods.byIndex('node', id))
       .flatMap((pod) => liveTaskOf(pod) ?? []);
-    const helpful = new Set<string>(
+    const rolesOnUsableNodes = new Set<string>(
       tasks.filter(({ agent }) => usable.has(agent)).map(({ role }) => role),
     );
     const book = bookOf(books, group, { capacity: sumOf(pool.map(({ total }) => total)), tasks });
-    return belowShare(book, classOf(group, group), (role) => helpful.has(role)) !== undefined;
+    return (
+      belowShare(book, classOf(group, group), (role) => rolesOnUsableNodes.has(role)) !== undefined
+    );
   };
   return labels.find((label) => {
     const pools = Map.groupBy(agents, ({ id }) =>

@@ -83,7 +83,7 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   readonly #preempted = new Map<FrameworkId, Workload['records']['preempted']>();
   /** Until when a new leader waits to learn what each framework of the former leader wants. */
   readonly #awaitedUntilMs = new Map<FrameworkId, number>();
-  /** The time by which each framework of the former leader should be back. Its entries never change. */
+  /** `#awaitedUntilMs` as it was at the takeover, before any entry was shortened or removed. */
   #returnsByMs: ReadonlyMap<FrameworkId, number> = new Map();
 
   constructor(options: Options) {
@@ -156,7 +156,6 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
     return keepingRoomAmong(this.#options.world.frameworks.list()).map(this.#workloadOf);
   }
 
-  /** Returns a watch that enqueues a changed framework if it has an unfinished preemption. */
   watch(): Watch {
     const { frameworks } = this.#options.world;
     return watch(frameworks, ({ object }) => (isPreempting(object) ? [frameworkKey(object)] : []));
@@ -315,6 +314,7 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
         ...roomRecordsOf(status.reclaim),
       },
       saveRecords: async (records) => {
+        // Callers save `preempted` alone. It lives in memory, so only the cached view is dropped.
         if (records.preempted !== undefined) {
           this.#preempted.set(id, records.preempted);
           this.#workloadByObject.delete(object);

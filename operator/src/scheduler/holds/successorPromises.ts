@@ -16,8 +16,9 @@ interface Options {
 }
 
 /**
- * A successor whose room is held only in part, or not at all, has a promise in its `Replacement`.
- * This class lists the promises of the successors that have not been launched, cached by workload.
+ * A successor whose room is held only in part, or not at all, still keeps its quota, as a promise
+ * in its `Replacement`. This class lists those promises, and caches them by workload. The launch of
+ * a successor spends its promise, so any change of a workload's Pods or launches outdates its list.
  */
 export class SuccessorPromises {
   readonly #options: Options;
@@ -30,7 +31,7 @@ export class SuccessorPromises {
   constructor(options: Options, table: ReplacementTable) {
     this.#options = options;
     this.#table = table;
-    options.world.pods.track((...versions) => this.#notePods(versions));
+    options.world.pods.track((...versions) => this.#outdateJobsOf(versions));
   }
 
   /** Call this when a workload's replacements or their promises have changed. */
@@ -45,7 +46,8 @@ export class SuccessorPromises {
   /** Reads only the workloads that have changed. The list is the same object until it changes. */
   list(): readonly PromisedStart[] {
     const launches = this.#table.entries.size === 0 ? [] : this.#options.allocation().launches();
-    if (!isSameList(launches, this.#launches)) this.#notePods([...launches, ...this.#launches]);
+    if (!isSameList(launches, this.#launches))
+      this.#outdateJobsOf([...launches, ...this.#launches]);
     this.#launches = launches;
     const entries = [...this.#outdated].flatMap((key) => this.#table.ofJob(key));
     const changed = this.derive(entries.map(({ replacement }) => replacement));
@@ -75,7 +77,7 @@ export class SuccessorPromises {
     this.#list = undefined;
   }
 
-  #notePods(pods: Iterable<Pod | undefined>): void {
+  #outdateJobsOf(pods: Iterable<Pod | undefined>): void {
     if (this.#table.entries.size === 0) return;
     for (const pod of pods) {
       const jobKey = pod && jobOfPod(pod)?.key;

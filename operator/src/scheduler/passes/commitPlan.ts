@@ -29,7 +29,7 @@ export async function commitPlan(tools: PlanTools, pass: Pass, plan: Plan): Prom
   const { openPlans, holds, pace } = tools;
   const rooms = plan.planned.flatMap((entry) => roomsOf(tools, entry));
   if (rooms[0] === undefined) return { stored: [] };
-  // With a hold, the workload is no longer equal to the others with which it has waited.
+  // With a hold, the workload is no longer equal to the others of its backlog.
   tools.scheduler.backlogs.leave(rooms[0].jobKey);
   // All victims count against the limit of reclaims per minute, until it is known which are stored.
   const withdrawEstimate = pace.note(reclaimedBy(plan.planned));
@@ -63,6 +63,7 @@ async function checkAndStore(
       : { agreed: planned };
   const minAgreed = isGang ? planned.length : 1;
   if (agreed.length < minAgreed) return { stored: [], refusal };
+  // The plan may count on earlier plans, and is valid only once they have been stored.
   if (!(await isValid)) return { stored: [], isOutdated: true };
   const workload = workloads.get(jobKey);
   if (workload === undefined) return { stored: [] };
@@ -114,7 +115,10 @@ export function holdComingRoom(tools: PlanTools, planned: readonly PlannedTask[]
   tools.rescind(planned.flatMap(({ plan }) => plan.rescind));
 }
 
-/** Sets the state in which the new holds begin. A task need not wait for a pass to make its hold usable. */
+/**
+ * Sets the first state of the new holds, so that a task need not wait for a pass to make its hold
+ * usable. A `waiting` hold keeps its room, but does not let the task start there yet.
+ */
 function expectHolds(tools: PlanTools, planned: readonly PlannedTask[], isGang = false): void {
   tools.holds.expect(
     planned.map((entry) => ({
@@ -124,7 +128,7 @@ function expectHolds(tools: PlanTools, planned: readonly PlannedTask[], isGang =
   );
 }
 
-/** A successor gets a record even without victims, because nothing else would hold its room. */
+/** A successor (`old` is set) needs one even without victims: nothing else would hold its room. */
 const needsRecord = ({ plan, old }: PlannedTask): boolean =>
   plan.victims.length > 0 || old !== undefined;
 
@@ -140,12 +144,12 @@ const startingGang = (planned: readonly PlannedTask[], nowMs: number): StoredAcc
 });
 
 /**
- * Merges the plans of a gang if their number exceeds `most`. Each resulting plan becomes one
+ * Merges the plans of a gang if their number exceeds `max`. Each resulting plan becomes one
  * preemption record, and may evict victims for several members. A member without its own record
  * still has a hold, because `status.gathering` stores the member's agent.
  */
-function inFewRecords(planned: readonly PlannedTask[], most: number): readonly PlannedTask[] {
-  if (planned.length <= most) return planned;
+function inFewRecords(planned: readonly PlannedTask[], max: number): readonly PlannedTask[] {
+  if (planned.length <= max) return planned;
   const merged: PlannedTask[] = [];
   for (const next of planned) {
     const last = merged.at(-1);
@@ -179,7 +183,6 @@ function requestFor({ world }: PlanTools, entry: PlannedTask): HoldRequest {
   return { ...holder, purpose, agent: agent.id, resources, guard, victims };
 }
 
-/** Stores the plans on the workload in one write. */
 async function storeRecords(
   tools: PlanTools,
   workload: Workload,

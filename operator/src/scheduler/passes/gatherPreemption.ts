@@ -64,7 +64,8 @@ export function gatherPreemption(
   const refusals = sources.refusedEvictions.current();
   const current = sources.shares.refresh();
   const roles = imagined?.roles ?? current.roles;
-  // If the imagined tasks have a plan that is not stored yet, its holds would count them twice.
+  // `unspent` keeps the holds whose instance does not run yet. An *assumed* hold belongs to a plan
+  // that is not stored yet. Those of the imagined tasks are dropped, or they would count twice.
   const requests = allocation
     .unspent(holds.requests())
     .filter((request) => !isAssumed(request) || request.jobKey !== imagined?.group.jobKey);
@@ -88,12 +89,13 @@ export function gatherPreemption(
       const workload = workloads.get(work.jobKey ?? frameworkKeyOf((work as TaskView).pod));
       return workload && contestIn(workload.records);
     },
+    // `quota` applies once the ending tasks are gone, and `quotaNow` while they still run.
     quota: readsQuota ? quotaAt(afterEndOf(ending, gathered)) : undefined,
     quotaNow: readsQuota ? quotaAt(gathered) : undefined,
     cluster: allocation.cluster(),
     refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), clock.nowMs()),
     podSlots: { left: (agent) => slotsLeft(world, agent, allocation.lastFigures(agent)?.ledger) },
-    offers: allocation.offers().map((offer) => besideHolds(offer, requests)),
+    offers: allocation.offers().map((offer) => withoutHeldRoom(offer, requests)),
   });
   const order = new VictimOrder(forecast, roles, standingsIn(sources), refusals.wasRefused);
   const gated = () => world.pods.byIndex('unboundGuest', 'gated');
@@ -114,7 +116,7 @@ function endingTasks(
   requests: readonly HoldRequest[],
   nowMs: number,
 ): readonly TaskView[] {
-  // The old task of a successor that must preempt stays, because the successor needs its quota.
+  // An old task stays if its successor needs victims, because the successor needs its quota.
   return leavingTasks(world, nowMs)
     .filter((task) => !(isReplaced(task.pod) && successorOf(task).needsVictims))
     .concat(requests.flatMap((request) => request.victims))
@@ -153,7 +155,7 @@ function afterEndOf(tasks: readonly TaskView[], gathered: GatheredSnapshot): Gat
 }
 
 /** The forecast has a task for each hold, so an offer of held room must not count it again. */
-function besideHolds(offer: Offer, requests: readonly HoldRequest[]): RescindableOffer {
+function withoutHeldRoom(offer: Offer, requests: readonly HoldRequest[]): RescindableOffer {
   if (isEmpty(offer.fromHold)) return { ...offer, kind: 'offer' };
   const own = requests.filter((of) => of.framework === offer.framework && of.agent === offer.agent);
   const held = min(offer.fromHold, resourcesOf(own));

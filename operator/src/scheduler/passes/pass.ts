@@ -79,8 +79,8 @@ export class Pass {
   latest(contender: Contender): Contender | undefined {
     const all = this.contenders();
     if (all.includes(contender)) return contender;
-    const queueOfJob = contender.queues.at(-1);
-    return all.find(({ queues }) => queues.at(-1) === queueOfJob);
+    const innermostQueue = contender.queues.at(-1);
+    return all.find(({ queues }) => queues.at(-1) === innermostQueue);
   }
 
   /** True if other work has run since the state or the contenders were read. */
@@ -98,7 +98,6 @@ export class Pass {
     if (this.#contenders?.slice !== this.#slice) this.dropContenders();
   }
 
-  /** True if the pass should let other work run. */
   get isSliceOver(): boolean {
     const { clock, sliceMs = Number.POSITIVE_INFINITY } = this.#tools;
     return clock.monotonicMs() - this.#sliceStartMs >= sliceMs;

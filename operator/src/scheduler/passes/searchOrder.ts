@@ -27,6 +27,7 @@ export class SearchOrder {
   /**
    * The groups that are likely to get a plan go first, so that many failing ones do not delay them.
    * Groups of one role, tier and priority are then sorted among themselves, by rank and by user.
+   * Last, `headsFirst` sorts the workloads of each backlog by urgency.
    */
   sort(contenders: readonly Contender[], tier: Tier): readonly Contender[] {
     const { userShares, backlogs } = this.#tools.scheduler;

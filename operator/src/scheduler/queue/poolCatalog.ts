@@ -105,7 +105,7 @@ function fitAmong(
   return { hasFit, ...oldestWorking(nodes) };
 }
 
-/** A node that is starting, down or cordoned does not show what its pool can run. */
+/** Infinity if no node works. A starting, down or cordoned one does not show what its pool runs. */
 const oldestWorking = memoize((nodes: readonly Node[]) => ({
   hasNodesSinceMs: nodes
     .filter((node) => [undefined, 'NodeTainted'].includes(nodeFault(node, undefined)))

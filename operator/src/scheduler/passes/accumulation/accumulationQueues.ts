@@ -14,8 +14,7 @@ import { isForming } from './choosePlaces.ts';
 /** A pool. Undefined stands for all agents: in a cluster of one pool, or for a gang that spans pools. */
 export type Scope = string | undefined;
 
-/** Maximum number of workloads in a `Lineup`. */
-const MAX_LINEUP = 64;
+const MAX_IN_LINEUP = 64;
 
 /** Gives the order in which the waiting groups of one pass may accumulate room. Each pool has its own queue. */
 export class AccumulationQueues {
@@ -81,13 +80,13 @@ export class AccumulationQueues {
     // The accumulations are sorted oldest first, and in a Map the last entry of a key wins.
     const oldestByPool = new Map(candidates.toReversed().map((each) => [each.pool, each]));
     return Array.from(oldestByPool, ([pool, { workload, places }]) => {
-      const members = places
+      const gangTasksInPlaces = places
         .flatMap(({ hold }) => forecast.tasksOn(hold.agent))
         .filter((task) => order.standingOf(task).gang);
       const scope = forecast.pools.length < 2 ? undefined : pool;
       return {
         accumulating: workload.key,
-        gangs: new Set(members.map(({ jobUid }) => jobUid)),
+        gangs: new Set(gangTasksInPlaces.map(({ jobUid }) => jobUid)),
         waiting: [...this.#queueIn(scope)].filter(({ group }) => group.jobKey !== workload.key),
         byUser: (left, right) => users.compare(left, right),
         mayUsePool: (group) => scope === undefined || shares.now().poolsOf(group).includes(scope),
@@ -110,15 +109,15 @@ export class AccumulationQueues {
       const mayRunAny = this.#shares.runnable(task.group, tasks.length) > 0;
       if (!mayRunAny) continue;
       count += 1;
-      if (count > MAX_LINEUP || state.forecast.stayingOf(task.group.jobUid).length > 0) return;
+      if (count > MAX_IN_LINEUP || state.forecast.stayingOf(task.group.jobUid).length > 0) return;
       yield task;
     }
   }
 }
 
 /**
- * Orders by tier, then by `isServedFirst`, then by the share of the role. Roles with equal shares
- * go by waiting time. Within a role, the order is by rank, then by user, then by urgency.
+ * Orders by tier, then puts first a group that is due the next free room, as after an eviction.
+ * Roles then go by share and by waiting time, and the groups of a role by rank, user and urgency.
  */
 function byAccumulationOrder({ order, forecast }: GatheredState, pool: Scope, users: UserShares) {
   const rankOf = memoize((group: TaskGroup) => forecast.rankOf(group));

@@ -31,8 +31,8 @@ export function splitAccumulations(
   const mustStayUp =
     own !== undefined && !group.offer?.isGuess && (own.deadlineMs === undefined || isRunningGang);
   let rights: Rights | undefined;
-  // The room of a burst is taken only after the wait that a reclaim from its role would need.
-  // `rights` notes when the first such wait ends.
+  // One task in the way would waste a whole burst. So the group looks elsewhere for as long as it
+  // would wait to reclaim from that role. `rights.changesAtMs` is when the first such wait ends.
   const awaitsOtherRoom = (accumulating: TaskGroup): boolean => {
     if (isRunningGang || !state.forecast.bursts.keepsRoomFor(accumulating)) return false;
     rights ??= new Rights(state, group, terms);

@@ -23,7 +23,7 @@ const isOfFramework = ({ job }: Preemption['victims'][number]) => job.startsWith
  * eviction. The warnings are derived from the stored preemptions.
  */
 export class EvictionWarnings {
-  /** Inverse offers that ask a framework to stop tasks voluntarily. No eviction follows. */
+  /** Set from `gatherRequestsToStop`: these only ask a framework to stop tasks, and evict none. */
   requests: readonly InverseRequest[] = [];
   readonly #sources: Sources;
   #leaderSinceMs: number | undefined;
