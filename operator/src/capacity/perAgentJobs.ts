@@ -9,7 +9,10 @@ const selectPerAgent = filterOnce<ServiceJobObject>(isPerAgent);
 export const perAgentJobs = ({ serviceJobs }: World): readonly ServiceJobObject[] =>
   selectPerAgent(serviceJobs.list());
 
-/** Returns a cache key that changes when one of these jobs is edited, or its update advances. */
+/**
+ * Returns a cache key that changes when one of these jobs comes or goes, or when its spec or its
+ * `status.update.state` changes. Other progress of an update does not change the key.
+ */
 export const perAgentVersion = (world: World): string =>
   perAgentJobs(world)
     .map(

@@ -1,5 +1,6 @@
 // Keeps running sums of the requests and the measured usage of all live tasks, by agent, role and
-// job, so that no reader has to add up Pods. `auditTaskTable` checks the sums against a recount.
+// job, so that no reader has to add up Pods. `auditTaskTable` checks the numbers of tasks and the
+// sums of requests against a recount. It does not check the sums of usage.
 
 import { equalJson } from '../../../common/model/hash.ts';
 import { memoize } from '../../../common/model/memo.ts';
@@ -113,7 +114,10 @@ export class TaskTable {
 
 export const taskTableOf = memoize((pods: Pick<CacheReader<Pod>, 'track'>) => new TaskTable(pods));
 
-/** Recounts the sums from the cached Pods. Returns the differences, and repairs the table. */
+/**
+ * Recounts the tasks and their requests, but not their usage, from the cached Pods. Returns the
+ * differences, and repairs the table.
+ */
 export function* auditTaskTable(pods: World['pods']): Generator<void, readonly string[]> {
   const table = taskTableOf(pods);
   // The sums and the Pods are taken in one step, because both change between steps.

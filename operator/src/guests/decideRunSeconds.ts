@@ -1,6 +1,6 @@
 // Kueue has a label that limits how long a Job or another owner may run. This file reads that
-// limit, and computes the time that the owner has used. An annotation on the owner records the
-// finished runs.
+// limit, and computes the time that the owner has used. An annotation on the owner records the time
+// used up to when it was written: that of the finished runs, and of the runs that were still open.
 
 import { z } from 'zod';
 import {

@@ -9,9 +9,10 @@ export const isGpu = (device: string): boolean => device.includes('gpu');
 
 /**
  * Finds the scarce devices. A task should avoid nodes with a scarce device unless it needs that
- * device. A GPU is scarce unless every node has one. Any other extended resource is scarce if at
- * most half of the nodes have it. This threshold excludes common resources, such as a cloud's
- * network interfaces. Otherwise all work would crowd onto the few nodes without them.
+ * device. Each resource name is tested on its own. A GPU resource is scarce unless every node has
+ * that same resource. Any other extended resource is scarce if at most half of the nodes have it.
+ * This threshold excludes common resources, such as a cloud's network interfaces. Otherwise all
+ * work would crowd onto the few nodes without them.
  */
 export function decideScarceDevices(
   nodes: readonly { readonly name: string; readonly capacity: Resources }[],

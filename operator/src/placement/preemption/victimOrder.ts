@@ -119,12 +119,15 @@ export class VictimOrder {
    * 7. no task that may take longer than `MAX_WAIT_MS` to stop;
    * 8. fewer tasks. If a gang falls below its minimum size, each of its members counts once;
    * 9. roles that are further above their share;
-   * 10. lower priorities. Two roles never tie in step 9, so this compares priorities within a role;
+   * 10. lower priorities. Step 9 adds up the positions of the victims' roles. Such sums can tie,
+   *     so this step may compare the priorities of different roles;
    * 11. a greater `gain`: the freed room also fits other waiting tasks (`Candidates.#gainOn`);
    * 12. fewer tasks from agents that have less than their part of a service, so that it stays spread;
    * 13. less `crowding`: the agent has fewer tasks of the preempting job, so that the job spreads;
    * 14. younger tasks, then smaller tasks.
-   * Guarantees: adding a victim always increases the damage.
+   *
+   * Adding a victim usually increases the damage. It can lower it for a gang with `needsEachPart`,
+   * if the added victim is in a part that is already broken (see `#gangsAmong`).
    */
   damageOf(victims: readonly TaskView[], crowding = 0, gain = 0): Damage {
     let production = 0;
@@ -175,6 +178,8 @@ export class VictimOrder {
    * Returns the cost of the gangs that these victims take below their minimum. `stopped` counts all
    * members of such gangs, and `extraVictims` is what that adds to the number of victims. A gang
    * that earlier victims have already broken costs nothing, so `extraVictims` may be negative.
+   * With `needsEachPart`, only the parts of these victims are checked. If none of those is broken
+   * yet, the gang counts as unbroken, even if earlier victims have broken another part.
    */
   #gangsAmong(victims: readonly TaskView[]): { stopped: number; extraVictims: number } {
     const cost = { stopped: 0, extraVictims: 0 };

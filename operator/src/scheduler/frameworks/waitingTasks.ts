@@ -11,7 +11,10 @@ import type { Need } from './needs.ts';
 /** A task that a framework waits for. Its number identifies its hold and its record. */
 export interface WaitingTask {
   readonly instance: number;
-  /** Equal needs are one object. */
+  /**
+   * Equal needs are usually one object. But each task that is restored after a change of leader has
+   * an object of its own (`storedTasksOf`).
+   */
   readonly need: Need;
 }
 
@@ -77,7 +80,7 @@ export class WaitingTasks {
     };
     const all = [...wanted].flatMap(([key, equals]) => {
       const kept = former.get(key) ?? [];
-      // Equal needs must be one object, so a new task shares the need of the first equal one.
+      // A new task shares the need of the first equal one, so that they have one object.
       const shared = kept[0]?.need ?? equals[0];
       return equals.map(
         (need, at) => kept[at] ?? { need: shared ?? need, instance: takeNumberFor(need) },
@@ -94,9 +97,10 @@ export class WaitingTasks {
   }
 
   /**
-   * Removes and returns the task that a launch most likely starts. It prefers, in this order: a task
-   * whose held room is in the accepted offers (`offered`), one with room held on this agent, and one
-   * without held room.
+   * Removes and returns the task that a launch most likely starts. If some tasks of the role have
+   * exactly the launch's size and ask for no other agent, it considers only those. It then prefers,
+   * in this order: a task whose held room is in the accepted offers (`offered`), one with room held
+   * on this agent, one without held room, and a requested one with room held on another agent.
    */
   take(
     { role, agent }: Offer,

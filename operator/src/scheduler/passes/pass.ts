@@ -8,7 +8,10 @@ import type { PlanTools } from './planTools.ts';
  *
  * A pass runs in time *slices*, and lets other work run between them. The cache is kept across
  * slices, so it may be outdated. A plan from outdated data must not be applied: call `refresh` and
- * decide again first. Every wait for the API server goes through `call`.
+ * decide again first.
+ *
+ * `call` drops the cache after a wait for the API server. Some waits do not go through it, such as
+ * `bursts.review()`, and those for `announce` and `saveChanges` in reviewMoves.ts.
  */
 export class Pass {
   readonly #tools: PlanTools;

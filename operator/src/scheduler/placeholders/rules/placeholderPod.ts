@@ -207,9 +207,10 @@ function placementSpec(
 }
 
 /**
- * Turns each rule "at most N tasks per topology domain" into anti-affinity terms. One term selects
- * the workload's other placeholders (`peers`). If N is 1 or the domain is a node, a second term
- * selects the workload's running tasks.
+ * Turns the rules "at most N tasks per topology domain" into anti-affinity terms. A rule whose N is
+ * above the number of lanes gets no term. For each other rule, one term selects the workload's
+ * other placeholders (`peers`). If N is 1 or the domain is a node, a second term selects the
+ * workload's running tasks.
  */
 function limitTerms(group: TaskGroup, peers: LabelSelector): readonly object[] {
   const { kind, namespace } = parseJobKey(group.jobKey);
