@@ -108,7 +108,9 @@ function judgePods(history: readonly Snapshot[], killedAtMs: number): readonly F
     history.find(({ pods }) => isReached(pods))?.atMs ?? Number.NaN;
   const readyAtMs = firstAtMs((pods) => pods.some(isReadyScheduler));
   const sharedAtMs = firstAtMs((pods) => runningCpuMillis(pods, isTask) >= TASKS * TASK_CPU_MILLIS);
-  const others = history[0]?.pods.filter((pod) => !isData(pod) && !isWeb(pod)) ?? [];
+  // A placeholder has requests but no node, and takes nothing from the shares.
+  const onNodes = history[0]?.pods.filter(({ spec }) => spec.nodeName !== undefined) ?? [];
+  const others = onNodes.filter((pod) => !isData(pod) && !isWeb(pod));
   const fairMillis = FAIR_FRACTION * (NODES.length * NODE_CPU_MILLIS - heldCpuMillis(others));
   const peakMillis = Math.max(...history.map(({ pods }) => heldCpuMillis(pods.filter(isData))));
   const tasksIn = (part: readonly Snapshot[]): number => everSeen(part, isTask, isHolding).length;
