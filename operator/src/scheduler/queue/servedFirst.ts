@@ -7,7 +7,7 @@
  * - the extra Pod of a rollout, while no other extra Pod of its role is younger than `minRunSeconds`.
  *
  * The *extra Pod* is the one that a rollout starts beyond its replicas, before it stops an old Pod.
- * A *service* is the key that all Pods of a ServiceJob or Deployment share, of whatever template.
+ * A *service* is the key that all Pods of a Deployment or the like share, of whatever template.
  *
  * This is an order, and no right to evict. After `minRunSeconds`, another role may reclaim an extra Pod.
  * If that Pod was not ready, its template counts as *stuck*, and is no longer served first. So a broken
