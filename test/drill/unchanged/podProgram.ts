@@ -58,11 +58,13 @@ export class PodProgram {
       traits.includes('gang') && { 'mezzo.dev/children': `${replicas - 1}` };
     const { name: parent = '', uid = '' } = driver?.metadata ?? {};
     const owner = { apiVersion: 'v1', kind: 'Pod', name: parent, uid, controller: true };
+    // By Spark's label, Mezzo knows that a driver replaces its children.
+    const ofSpark = kind === 'Driver' && { 'spark-app-selector': app };
     await this.#kube.create(PODS, {
       metadata: {
         name,
         namespace: namespaceOf(this.#story, team),
-        labels: metadata.labels,
+        labels: { ...metadata.labels, ...ofSpark },
         annotations: { ...metadata.annotations, ...children },
         ownerReferences: isChild ? [owner] : [],
       },
