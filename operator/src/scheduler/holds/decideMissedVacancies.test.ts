@@ -32,3 +32,19 @@ test.each<Partial<WaitingService> & { when: string; limit?: number; held: string
   const lines = tasks.map(({ pod: { metadata }, resources, agent }) => `${metadata.uid} ${metadata.labels?.['pod-template-hash']} ${(resources['cpus'] ?? 0) / 1000} on ${agent}`);
   expect(lines.join(', ')).toBe(held);
 });
+
+// biome-ignore format: a table
+test.each([
+  { when: 'began to wait shortly before the stop', seconds: 92, lastSuccessionMs: 0, held: 'db' },
+  { when: 'began to wait in the second of the stop', seconds: 100, lastSuccessionMs: 0, held: 'backlog' },
+  { when: 'were rolling out', seconds: 92, lastSuccessionMs: 80_000, held: 'backlog' },
+])('if the Pods of an earlier service $when, the free room is held for $held', ({ seconds, lastSuccessionMs, held }) => {
+  const agent = agentWith('a', { cpus: 2000 });
+  const free = { id: agent.id, node: { name: 'a', labels: {}, taints: [] }, pool: 'a', free: agent.total };
+  const quota = quotaUseOf({ agents: [agent], roles: [roleWith('web', {})], allocations: [], frameworks: [], filters: [] }, []);
+  const usual = { lastSuccessionMs: 0, lastPreemptedMs: 0, placed: guestPod('p', 'ready', { cpus: 2 }), vacancies: 0 };
+  const backlog = { ...usual, lastSuccessionMs, waiting: [waiting('backlog', seconds)] };
+  const db = { ...usual, waiting: [waiting('db', 101, { cpus: 2 })] };
+  const tasks = decideMissedVacancies([backlog, db], () => ({ agents: [free], quota }), 100_500);
+  expect(tasks.map(({ pod }) => pod.metadata.uid)).toEqual([held]);
+});

@@ -46,17 +46,30 @@ const MARGIN_MS = 10_000;
 const ROLLOUT_STEP_MS = 60_000;
 const MAX_MISSED = 200;
 
+const createdMsOf = ({ metadata }: Pod): number => timeOf(metadata.creationTimestamp) ?? 0;
+
+const wasRollingOut = ({ lastSuccessionMs }: WaitingService, operatorStoppedMs: number): boolean =>
+  lastSuccessionMs >= operatorStoppedMs - MARGIN_MS - ROLLOUT_STEP_MS;
+
+/**
+ * True if only the margin makes the Pod a successor. It may as well belong to a backlog that began
+ * shortly before the stop, so it must not take the room of a Pod that was created afterwards.
+ */
+function isDoubtful(pod: Pod, service: WaitingService, operatorStoppedMs: number): boolean {
+  // A creation time has whole seconds.
+  const cameBeforeStop = createdMsOf(pod) + 1000 <= operatorStoppedMs;
+  return cameBeforeStop && !wasRollingOut(service, operatorStoppedMs);
+}
+
 /** Returns the waiting Pods that probably replace a Pod which ended while no operator ran. */
 function successorsIn(service: WaitingService, operatorStoppedMs: number): readonly Pod[] {
-  const { waiting, lastSuccessionMs, lastPreemptedMs, placed, vacancies } = service;
+  const { waiting, lastPreemptedMs, placed, vacancies } = service;
   const sinceMs = operatorStoppedMs - MARGIN_MS;
   // A recently preempted service gets no vacancy, because the freed room is for the preemptor. A
   // service with several waiting Pods and no placed Pod is probably new, so it had no old Pods.
   if (lastPreemptedMs >= sinceMs || (placed === undefined && waiting.length > 1)) return [];
-  const isRollingOut = lastSuccessionMs >= sinceMs - ROLLOUT_STEP_MS;
-  const likely = waiting.filter(
-    ({ metadata }) => isRollingOut || (timeOf(metadata.creationTimestamp) ?? 0) >= sinceMs,
-  );
+  const isRollingOut = wasRollingOut(service, operatorStoppedMs);
+  const likely = waiting.filter((pod) => isRollingOut || createdMsOf(pod) >= sinceMs);
   // Each known vacancy already serves one of them.
   return likely.slice(vacancies);
 }
@@ -87,12 +100,15 @@ export function decideMissedVacancies(
     successorsIn(service, operatorStoppedMs).map((pod) => ({ pod, service })),
   );
   if (pods.length === 0) return [];
+  const { likely = [], doubtful = [] } = Object.groupBy(pods, ({ pod, service }) =>
+    isDoubtful(pod, service, operatorStoppedMs) ? 'doubtful' : 'likely',
+  );
   const { agents, quota: before } = readFreeRoom();
   let quota = before;
   const room = new Map(agents.map((agent) => [agent, agent.free]));
   const cpusOf = (agent: FreeAgent): number => amountOf(room.get(agent) ?? {}, 'cpus');
   const successors: TaskView[] = [];
-  for (const { pod, service } of pods.slice(0, MAX_MISSED)) {
+  for (const { pod, service } of [...likely, ...doubtful].slice(0, MAX_MISSED)) {
     const full = taskViewOf(pod);
     const hasRoom = [...room.values()].some((left) => fits(full.resources, left));
     const task = hasRoom || !service.placed ? full : withRevisionOf(service.placed, full);
