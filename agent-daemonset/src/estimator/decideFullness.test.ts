@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
+import * as fc from '../../../test/support/fastCheck.ts';
 import type { PodUsage, UsageSample } from '../usage/usageSample.ts';
 import { decideFullness, type Fullness, HAS_IDLE_CPU } from './decideFullness.ts';
 import { estimateRevocable } from './estimateRevocable.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
 import type { PoolObject } from '../../../common/schema/mezzoKinds.ts';
 import { poolForLabels } from '../../../common/schema/poolTable.ts';
+import * as fc from '../../../test/support/fastCheck.ts';
 import { decidePin } from './decidePin.ts';
 import { matchesNode } from './podRules/nodeSelector.ts';
 

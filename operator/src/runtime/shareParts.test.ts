@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
+import * as fc from '../../../test/support/fastCheck.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { Cache } from './cache.ts';
 import { createPartSharing } from './shareParts.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import * as fc from '../../../../test/support/fastCheck.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import {
   factsOf as anyFactsOf,
